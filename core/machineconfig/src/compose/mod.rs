@@ -3,6 +3,7 @@
 //!
 //! A refusal has a report too: what was composed by then, redacted.
 
+mod known;
 pub mod output_check;
 mod passes;
 pub mod provenance;
@@ -13,12 +14,11 @@ mod review;
 mod trace;
 mod verdicts;
 
-use crate::compose::provenance::{Attribution, Composition, Infidelity, Pair};
 use crate::compose::resolve::{Pass, Pins, Resolution, origin};
 use crate::ingest::authoring;
 use crate::redact::message::View;
 use crate::redact::paths;
-use crate::refusal::{Origin, Refusal, Site, Stage};
+use crate::refusal::{Refusal, Site, Stage};
 use crate::renderer::SourceRole;
 use crate::renderer::{
     Answer, Decision, Dialogue, Pause, Progress, Request, SecretField, Transcript, Verdict,
@@ -26,14 +26,13 @@ use crate::renderer::{
 use crate::secret::Plaintext;
 use crate::secret::forms::Forms;
 use crate::secret::reference::Declarations;
-use crate::text::path::{Path, ShownPath};
 use crate::text::source;
 use crate::text::source::Parsed;
 use bronzeward_words::Platform;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::ClusterId;
-use bronzeward_words::rules::{Rule, Rules};
+use bronzeward_words::rules::Rules;
 use bronzeward_words::talos::MachineType;
 
 use passes::{Composed, Passes};
@@ -279,144 +278,6 @@ fn judge<R: Rules>(
         }),
         // A configuration that the machinery composed and does not load again.
         _ => Err(Refusal::new(Stage::Validate, "load", Vec::new()).into()),
-    }
-}
-
-impl<R: Rules> Known<'_, R> {
-    fn shown(&self, path: &Path) -> ShownPath {
-        paths::shown(self.rules, path, &self.forms)
-    }
-
-    fn digest(&self, origin: Origin) -> Digest {
-        match origin {
-            Origin::Base => self.input.base.digest,
-            Origin::Fragment(index) => self.input.fragments[index].digest,
-        }
-    }
-
-    /// Two occurrences that no trace could tell apart refuse, both named.
-    fn distinct(&self) -> Result<(), Refusal> {
-        let indistinct = self.resolution.indistinct();
-        if self.rules.holds(Rule::TraceDistinct, indistinct.is_none()) {
-            return Ok(());
-        }
-        let (first, second) = indistinct.unwrap_or_default();
-        let mut named = vec![first, second];
-        named.dedup();
-        let sites = named.into_iter().map(|index| {
-            let occurrence = &self.resolution.occurrences[index];
-            Site::path(
-                Some(origin(occurrence.source)),
-                self.shown(&occurrence.path),
-            )
-        });
-        Err(Refusal::new(
-            Stage::Resolution,
-            "trace-indistinct",
-            sites.collect(),
-        ))
-    }
-
-    fn wanted(&self, passes: &Passes) -> std::collections::BTreeSet<passes::Wanted> {
-        let full = self.input.fragments.len();
-        let mut wanted = std::collections::BTreeSet::from([(Pass::Real, full)]);
-        let mut add = |fragments: usize| {
-            wanted.insert((Pass::Real, fragments));
-            if passes.traced() {
-                wanted.insert((Pass::Trace, fragments));
-            }
-        };
-        add(full);
-        // The base alone tells how many leaves each of its references reaches.
-        let base_holds = self
-            .resolution
-            .occurrences
-            .iter()
-            .any(|one| one.source == 0);
-        if base_holds && full > 0 {
-            add(0);
-        }
-        for item in passes.flips() {
-            wanted.insert((Pass::Flip(item), full));
-            if self.resolution.source_of(item) == 0 && full > 0 {
-                wanted.insert((Pass::Flip(item), 0));
-            }
-        }
-        wanted
-    }
-
-    fn attributed(
-        &self,
-        composed: &Composed,
-        passes: &Passes,
-        report: &mut Report,
-    ) -> Result<(Vec<Pair>, Attribution), Refusal> {
-        trace::attribute(self, composed, passes).map_err(|infidelity| {
-            report.compose = View::Withheld;
-            self.unfaithful(&infidelity)
-        })
-    }
-
-    fn unfaithful(&self, infidelity: &Infidelity) -> Refusal {
-        let site = Site::path(None, self.shown(&infidelity.path));
-        Refusal::new(Stage::Compose, infidelity.rule, vec![site])
-    }
-
-    fn unfaithful_pause(&self, stopped: trace::Stopped) -> Pause {
-        match stopped {
-            trace::Stopped::Paused(pause) => pause,
-            trace::Stopped::Unfaithful(infidelity) => self.unfaithful(&infidelity).into(),
-        }
-    }
-
-    /// Reserved text, copies and overrides, in that order, before validation.
-    fn check_output(
-        &self,
-        real: &Composition,
-        pairs: &[Pair],
-        attribution: &Attribution,
-        overrides: &trace::Overrides,
-    ) -> Result<(), Refusal> {
-        let findings = output_check::search(
-            self.rules,
-            &self.resolution,
-            real,
-            pairs,
-            attribution,
-            &self.forms,
-        );
-        let sites = |paths: &[Path]| {
-            let sites = paths.iter().map(|path| Site::path(None, self.shown(path)));
-            sites.collect::<Vec<_>>()
-        };
-        if !findings.reserved.is_empty() {
-            let sites = sites(&findings.reserved);
-            return Err(Refusal::new(Stage::Output, "reserved-text", sites));
-        }
-        if !findings.copies.is_empty() {
-            let sites = sites(&findings.copies);
-            return Err(Refusal::new(Stage::Output, "exact-copy", sites));
-        }
-        let base = overrides.iter().filter(|(item, _)| {
-            let item = &self.resolution.items[**item];
-            let occurrence = &self.resolution.occurrences[item.occurrence];
-            occurrence.source == 0 && output_check::of_the_cluster(&occurrence.path)
-        });
-        let first = base.clone().map(|(_, fragment)| *fragment).min();
-        if self.rules.holds(Rule::BaseOverride, first.is_none()) {
-            return Ok(());
-        }
-        let fragment = first.unwrap_or_default();
-        let mut sites: Vec<Site> = base
-            .filter(|(_, by)| **by == fragment)
-            .map(|(item, _)| {
-                let item = &self.resolution.items[*item];
-                let path = self.shown(&self.resolution.occurrences[item.occurrence].path);
-                Site::path(Some(Origin::Fragment(fragment)), path)
-            })
-            .collect();
-        sites.dedup();
-        Err(Refusal::new(Stage::Output, "base-override", sites))
     }
 }
 

@@ -1,14 +1,18 @@
+mod output;
+mod redaction;
+
 use std::collections::BTreeMap;
 
 use super::*;
 use crate::compose::resolve::Pinned;
+use crate::refusal::Origin;
 use crate::renderer::toy::{Toy, leaf, nest, reference};
 use crate::renderer::{Class, Rejected};
 use crate::secret::reference::{Declaration, Name, Version};
 use crate::secret::{Scalar, Value, base64};
 use crate::text::document::walk::tests::{alias, anchored, list, map, text};
 use crate::text::document::{Content, Node};
-use bronzeward_without::Without;
+use crate::text::path::ShownPath;
 use bronzeward_words::Encoding;
 use bronzeward_words::ReferenceKind;
 use bronzeward_words::rules::Enforced;
@@ -277,101 +281,6 @@ fn a_pass_that_fails_alone_refuses_and_both_failing_is_the_machinerys_answer() {
     assert_eq!(output.report.compose, View::Withheld);
 }
 
-// covers: IC-CMP-5 (a release with copied secrets, unresolved tags or new cluster keys is refused)
-#[test]
-fn the_output_check_refuses_copies_keys_reserved_text_and_overrides_and_each_can_be_dropped() {
-    let value = "wren-secret-phrase";
-    let keyed = || {
-        let members = BTreeMap::from([("login-name".to_string(), Scalar::Boolean(true))]);
-        Value::Mapping(members)
-    };
-    let copy = |literal: &str| {
-        Bench::new(map(vec![("x", text("1"))]))
-            .fragment(map(vec![
-                ("pass", reference("a/pass")),
-                ("copy", text(literal)),
-            ]))
-            .holds("a/pass", string(value))
-    };
-    let stray = Bench::new(map(vec![("x", text("1"))]))
-        .fragment(map(vec![
-            ("pass", reference("a/pass")),
-            ("copy", text("see YWJjZGVmZ2hpYQ== there")),
-        ]))
-        .holds("a/pass", string("YWJjZGVmZ2hpYR=="));
-    let cases: Vec<(&str, Bench, Rule, &str)> = vec![
-        (
-            "an exact copy",
-            copy(value),
-            Rule::OutputCopies,
-            "exact-copy",
-        ),
-        (
-            "a copy inside a text",
-            copy("x wren-secret-phrase y"),
-            Rule::OutputCopies,
-            "exact-copy",
-        ),
-        (
-            "the placed form",
-            copy(&base64(value)),
-            Rule::OutputCopies,
-            "exact-copy",
-        ),
-        (
-            "the canonical form of base64",
-            stray,
-            Rule::OutputCopies,
-            "exact-copy",
-        ),
-        (
-            "a copy as a key",
-            Bench::new(map(vec![("x", text("1"))]))
-                .fragment(map(vec![("pass", reference("a/pass")), (value, text("y"))]))
-                .holds("a/pass", string(value)),
-            Rule::OutputCopies,
-            "exact-copy",
-        ),
-        (
-            "a mapping's key as a token",
-            Bench::new(map(vec![("x", text("1"))]))
-                .fragment(map(vec![
-                    ("auth", reference("a/auth")),
-                    ("copy", text("a login-name b")),
-                ]))
-                .holds("a/auth", keyed()),
-            Rule::OutputKeyCopies,
-            "exact-copy",
-        ),
-        (
-            "reserved text in a value",
-            Bench::new(map(vec![("x", text("1"))]))
-                .fragment(nest("pass", reference("a/pass")))
-                .holds("a/pass", string("x !bwref y")),
-            Rule::OutputReservedText,
-            "reserved-text",
-        ),
-        (
-            "a base reference overridden",
-            Bench::new(nest("machine/ca/key", reference("base/ca")))
-                .holds("base/ca", string("wren-base-key"))
-                .fragment(nest("machine/ca/key", text("mine"))),
-            Rule::BaseOverride,
-            "base-override",
-        ),
-    ];
-    for (what, bench, rule, name) in cases {
-        assert_eq!(bench.rule(Enforced).as_deref(), Some(name), "{what}");
-        let without: &'static [Rule] = Box::leak(vec![rule].into_boxed_slice());
-        assert_eq!(bench.rule(Without::rules(without)), None, "{what}: control");
-    }
-    // A key name inside a longer word is no copy, and neither is a short value's.
-    let bench = Bench::new(map(vec![("login-names", text("1"))]))
-        .fragment(nest("auth", reference("a/auth")))
-        .holds("a/auth", keyed());
-    assert_eq!(bench.rule(Enforced), None);
-}
-
 #[test]
 fn a_base_reference_with_one_alias_replaced_is_an_override_of_the_first_fragment_that_did_it() {
     let base = map(vec![
@@ -387,19 +296,6 @@ fn a_base_reference_with_one_alias_replaced_is_an_override_of_the_first_fragment
     assert_eq!(refusal.rule_name(), "base-override");
     let path = ShownPath("doc[0]/machine/token".into());
     assert_eq!(refusal.sites, [Site::path(Some(Origin::Fragment(1)), path)]);
-}
-
-#[test]
-fn a_compilation_with_an_undecodable_value_shows_no_path() {
-    let mut bench = Bench::new(map(vec![("x", text("1"))]))
-        .fragment(nest("some/path", reference("a/pass")))
-        .holds("a/pass", string("wren-secret"));
-    for pinned in bench.pins.values_mut() {
-        pinned.value = None;
-    }
-    let refusal = bench.compile(Enforced).outcome.err().expect("refused");
-    let path = refusal.sites[0].path.as_ref().map(|path| path.as_str());
-    assert_eq!(path, Some("<redacted>"));
 }
 
 #[test]
@@ -433,77 +329,6 @@ fn a_secret_that_came_with_the_import_is_replaced_by_a_fragment_as_any_setting_i
     let fates: Vec<_> = fates.collect();
     assert_eq!(*fates[0], Fate::Overridden(0));
     assert!(matches!(fates[1], Fate::Effective(_)));
-}
-
-#[test]
-fn a_validation_message_is_redacted_and_withheld_where_the_stand_in_passes() {
-    let bench = Bench::new(map(vec![("x", text("1"))]))
-        .fragment(nest("zone", reference("net/zone")))
-        .holds("net/zone", string("wren not a zone"));
-    let output = bench.compile(Enforced);
-    let rule = output.outcome.as_ref().err().map(|one| one.rule_name());
-    assert_eq!(rule.as_deref(), Some("invalid"));
-    let shown = "\"<redacted:net/zone@1>\" is not a zone";
-    assert_eq!(output.report.validate, View::Redacted(shown.into()));
-    let zone = Bench::new(map(vec![("x", text("1"))]))
-        .fragment(nest("zone", reference("net/zone")))
-        .holds("net/zone", string("wren not"));
-    // The stand-in's id took the blank.
-    let output = zone.compile(Enforced);
-    let rule = output.outcome.err().map(|one| one.rule_name());
-    assert_eq!(rule.as_deref(), Some("invalid"));
-    assert_eq!(output.report.validate, View::Withheld);
-}
-
-/// The review of a composition that is hidden by each means once.
-fn means() -> Bench {
-    let mut bench = Bench::new(map(vec![
-        ("secret", text("own-of-the-base")),
-        ("short", text("pw-20417-x")),
-    ]))
-    .fragment(map(vec![
-        ("pass", reference("a/pass")),
-        ("pin", reference("a/pin")),
-        ("wipe", reference("a/wipe")),
-    ]))
-    .holds("a/pass", string("wren-secret-phrase"))
-    .holds("a/pin", string("pw-20417-x"))
-    .holds("a/wipe", Value::Scalar(Scalar::Boolean(true)));
-    bench.toy.schema = vec!["secret"];
-    bench
-}
-
-fn shown<R: Rules>(bench: &Bench, rules: R) -> Option<Node> {
-    match bench.compile(rules).report.review {
-        Review::Shown(text) => {
-            let stream = bench.toy.read(&Plaintext::new(text))?;
-            stream.documents.first().cloned()
-        }
-        Review::Withheld | Review::NotComposed => None,
-    }
-}
-
-#[test]
-fn each_means_of_redaction_hides_what_the_others_do_not() {
-    let bench = means();
-    let whole = shown(&bench, Enforced).expect("a review");
-    let read = |root: &Node, path: &str| leaf(root, path).and_then(Node::text).map(str::to_string);
-    assert_eq!(read(&whole, "secret").as_deref(), Some("<redacted:schema>"));
-    assert_eq!(read(&whole, "short").as_deref(), Some("<redacted:value>"));
-    assert_eq!(read(&whole, "pass").as_deref(), Some("<redacted:a/pass@1>"));
-    assert_eq!(read(&whole, "wipe").as_deref(), Some("<redacted:a/wipe@1>"));
-    // A boolean has no form by which its value could be found.
-    let path = shown(&bench, Without::rules(&[Rule::RedactByPath])).expect("a review");
-    assert_eq!(read(&path, "wipe").as_deref(), Some("true"));
-    let schema = shown(&bench, Without::rules(&[Rule::RedactBySchema])).expect("a review");
-    assert_eq!(read(&schema, "secret").as_deref(), Some("own-of-the-base"));
-    assert!(shown(&bench, Without::rules(&[Rule::RedactByValue])).is_none());
-    let unchecked = Without::rules(&[Rule::RedactByValue, Rule::RenderingChecked]);
-    let value = shown(&bench, unchecked).expect("a review");
-    assert_eq!(read(&value, "short").as_deref(), Some("pw-20417-x"));
-    // With a means missing, a rendering that still holds a value is not shown.
-    let checked = Without::rules(&[Rule::RedactByPath, Rule::RedactByValue]);
-    assert!(shown(&bench, checked).is_none());
 }
 
 mod dropped;

@@ -1,6 +1,7 @@
 //! What an ingestion does when a rule of authoring or of extraction is dropped.
 
 use super::*;
+use crate::text::document::walk::tests::list;
 
 /// The rule refuses the input; without it alone the input is ingested.
 fn without(bench: &Bench, refusal: &str, rule: &'static [Rule]) -> Extraction {

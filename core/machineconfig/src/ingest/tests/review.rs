@@ -1,6 +1,7 @@
 //! Marks on a text under review, and the machinery's own encoding beside it.
 
 use super::*;
+use crate::text::document::walk::tests::list;
 use bronzeward_words::digest::ConfigDigest;
 
 fn file(content: &str) -> Node {

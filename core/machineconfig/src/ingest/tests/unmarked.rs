@@ -2,6 +2,7 @@
 
 use super::*;
 use crate::renderer::Known;
+use crate::text::document::walk::tests::list;
 use crate::text::path::ShownPath;
 use bronzeward_words::SecretReason;
 

@@ -28,6 +28,7 @@ fn endpoint(number: u16) -> Endpoint {
     Endpoint {
         address: IpAddr::V4(Ipv4Addr::new(10, 0, high, low)),
         port: TALOS_PORT,
+        direct: true,
     }
 }
 

@@ -1,5 +1,5 @@
-//! A talosconfig, read in memory: the selected context's authority, certificate and key,
-//! and nothing else of it.
+//! A talosconfig, read in memory: the selected context's authority, certificate, key and
+//! endpoints, and nothing else of it.
 //!
 //! A refusal names a member and a rule: never a text of the document, of the YAML reader or
 //! of rustls. The YAML reader's own buffers are not wiped; what this module copies out of
@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use bronzeward_core::machine::Forwarder;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::node::{NotUsable, TalosAccess};
 use rustls_pki_types::pem::PemObject as _;
@@ -28,12 +29,31 @@ struct Document {
     contexts: Option<BTreeMap<String, Option<Context>>>,
 }
 
-/// Members that are not named here are skipped, endpoints and nodes among them.
+/// Members that are not named here are skipped, nodes among them.
 #[derive(Deserialize)]
 struct Context {
+    endpoints: Option<Listed>,
     ca: Option<Secret>,
     crt: Option<Secret>,
     key: Option<Secret>,
+}
+
+/// Endpoints of another form are none: machines that are dialled directly need none.
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum Listed {
+    Texts(Vec<String>),
+    Other(serde::de::IgnoredAny),
+}
+
+fn forwarders(listed: Option<Listed>) -> Vec<Forwarder> {
+    let Some(Listed::Texts(texts)) = listed else {
+        return Vec::new();
+    };
+    texts
+        .iter()
+        .filter_map(|text| Forwarder::parse(text).ok())
+        .collect()
 }
 
 struct Secret(Zeroizing<String>);
@@ -63,7 +83,9 @@ pub fn parse(document: &[u8]) -> Result<TalosAccess, NotUsable> {
     let Some(expires) = expiry(&chain[0]) else {
         return refused("crt", "has an end that cannot be read");
     };
-    let access = TalosAccess::new(authorities, chain, key.to_vec()).expiring(expires);
+    let access = TalosAccess::new(authorities, chain, key.to_vec())
+        .expiring(expires)
+        .through(forwarders(context.endpoints));
     dial::tls_config(&access)?;
     Ok(access)
 }

@@ -67,11 +67,14 @@ pub fn response_class(ended: &Ended<'_>) -> ResponseClass {
 /// by what may quote a configuration; a text that is not recognised proves nothing.
 fn refusal_class(text: &str) -> ResponseClass {
     const IMMEDIATE: &str = "this config change can't be applied in immediate mode";
-    const LOADING: [&str; 4] = [
+    const LOADING: [&str; 6] = [
         "error decoding document",
         "decode error",
         "duplicate document",
         "config not found",
+        // As Talos 1.11 says the first.
+        "unknown keys found",
+        "error decoding  to",
     ];
     const NO_MACHINE: &str = "the applied machine configuration doesn't contain v1alpha1 config";
     if text.starts_with(IMMEDIATE) {
@@ -121,4 +124,15 @@ pub fn unread_status(code: i32) -> Unread {
         class,
         code: NodeCode::grpc(code),
     }
+}
+
+/// Whose failure it is that a forwarded call found no node. `status` is the text of the status that
+/// the endpoint sent, if it sent one: Go's own words for a target that it could not connect to.
+pub fn unreachable_behind(code: NodeCode, status: Option<&str>) -> Unread {
+    const FOREIGN: &str = "x509: certificate signed by unknown authority";
+    unread(match status {
+        Some(text) if text.contains(FOREIGN) => NodeCode::NOT_OF_CLUSTER,
+        None if code == NodeCode::CONNECTION_LOST => NodeCode::ENDPOINT_UNREACHABLE,
+        Some(_) | None => NodeCode::MACHINE_UNREACHABLE,
+    })
 }

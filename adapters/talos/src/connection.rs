@@ -3,9 +3,9 @@
 //! It is a tower service of ours rather than a channel of tonic's, for three reasons: it
 //! never dials again, so a request cannot be sent twice; it refuses every path outside its
 //! list, whatever a generated client would call; and it sees the status that the node
-//! itself sent, which tonic does not keep apart from the ones it makes. No header of
-//! Talos's routing is sent, and no keep-alive pings: a node closes a connection that sends
-//! them more often than every five minutes.
+//! itself sent, which tonic does not keep apart from the ones it makes. Where it leads to a
+//! forwarder, every call on it names the one node that it is for. No keep-alive pings are sent: a
+//! node closes a connection that sends them more often than every five minutes.
 
 use std::future::Future;
 use std::net::IpAddr;
@@ -13,14 +13,13 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll, ready};
 
-use bronzeward_core::machine::Endpoint;
 use bronzeward_engine::ports::node::NodeCode;
 use hyper::body::{Body, Bytes, Frame, Incoming, SizeHint};
 use hyper::client::conn::http2::{Builder, SendRequest};
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
-use tonic::codegen::http::{HeaderMap, Request, Response, Uri};
+use tonic::codegen::http::{HeaderMap, HeaderValue, Request, Response, Uri};
 use tonic::{Code, Status};
 use tower::Service;
 
@@ -49,6 +48,7 @@ pub struct Connection {
     sender: SendRequest<tonic::body::Body>,
     allowed: &'static [&'static str],
     origin: Uri,
+    node: Option<HeaderValue>,
     seen: Seen,
 }
 
@@ -56,13 +56,12 @@ impl Connection {
     /// Speaks HTTP/2 over a dialled stream; the connection ends when the last clone drops.
     pub async fn open(
         stream: TlsStream<TcpStream>,
-        endpoint: Endpoint,
+        authority: String,
+        node: Option<IpAddr>,
         allowed: &'static [&'static str],
     ) -> Result<Self, NodeCode> {
-        let authority = match endpoint.address {
-            IpAddr::V4(address) => format!("{address}:{}", endpoint.port),
-            IpAddr::V6(address) => format!("[{address}]:{}", endpoint.port),
-        };
+        let node = node.map(|address| HeaderValue::try_from(address.to_string()));
+        let node = node.transpose().map_err(|_| NodeCode::DIAL_FAILED)?;
         let origin = Uri::builder()
             .scheme("https")
             .authority(authority)
@@ -82,8 +81,13 @@ impl Connection {
             sender,
             allowed,
             origin,
+            node,
             seen: Seen::default(),
         })
+    }
+
+    pub const fn is_forwarded(&self) -> bool {
+        self.node.is_some()
     }
 
     pub fn origin(&self) -> Uri {
@@ -137,10 +141,14 @@ impl Service<Request<tonic::body::Body>> for Connection {
         self.sender.poll_ready(context).map_err(|_| Refused)
     }
 
-    fn call(&mut self, request: Request<tonic::body::Body>) -> Self::Future {
+    fn call(&mut self, mut request: Request<tonic::body::Body>) -> Self::Future {
         *self.seen.lock().unwrap_or_else(PoisonError::into_inner) = None;
         if !self.allowed.contains(&request.uri().path()) {
             return Box::pin(async { Err(Refused) });
+        }
+        if let Some(node) = &self.node {
+            // Never `nodes`: its answers hold a target's failure as a message.
+            request.headers_mut().insert("node", node.clone());
         }
         let seen = Arc::clone(&self.seen);
         let answer = self.sender.send_request(request);

@@ -1,19 +1,20 @@
 //! One mutually authenticated connection to one endpoint.
 //!
-//! The node's certificate must lead to the talosconfig's own authority and name the address
-//! that was dialled. ALPN is h2, without which a node closes the connection. Errors are
+//! The node's certificate must lead to the talosconfig's own authority and name what
+//! was dialled. ALPN is h2, without which a node closes the connection. Errors are
 //! codes.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
-use bronzeward_core::machine::Endpoint;
 use bronzeward_engine::ports::node::{NodeCode, NotUsable, TalosAccess};
 use rustls::client::Resumption;
 use rustls::crypto::ring;
-use rustls::{ClientConfig, RootCertStore};
+use rustls::{CertificateError, ClientConfig, RootCertStore};
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use tokio::net::TcpStream;
+use tokio::net::{TcpStream, lookup_host};
+use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
@@ -49,25 +50,58 @@ pub fn tls_config(access: &TalosAccess) -> Result<ClientConfig, NotUsable> {
     Ok(config)
 }
 
+/// `name` is a DNS name or an address. Each of a name's addresses has its share of `limit`, so that
+/// one that is silent does not hide the others.
 pub async fn dial(
     access: &TalosAccess,
-    endpoint: Endpoint,
+    name: &str,
+    port: u16,
+    limit: Duration,
 ) -> Result<TlsStream<TcpStream>, NodeCode> {
     let config = tls_config(access).map_err(|_| NodeCode::TLS_FAILED)?;
-    let address = SocketAddr::new(endpoint.address, endpoint.port);
+    let connector = TlsConnector::from(Arc::new(config));
+    let named = ServerName::try_from(name.to_owned()).map_err(|_| NodeCode::DIAL_FAILED)?;
+    let found = lookup_host((name, port)).await;
+    let addresses: Vec<_> = found.map_err(|_| NodeCode::DIAL_FAILED)?.collect();
+    let count = u32::try_from(addresses.len()).unwrap_or(u32::MAX);
+    let mut failed = NodeCode::DIAL_FAILED;
+    for address in addresses {
+        match timeout(limit / count, secured(&connector, named.clone(), address)).await {
+            Ok(Ok(stream)) => return Ok(stream),
+            Ok(Err(code)) => failed = code,
+            Err(_) => failed = NodeCode::NO_ANSWER,
+        }
+    }
+    Err(failed)
+}
+
+async fn secured(
+    connector: &TlsConnector,
+    name: ServerName<'static>,
+    address: SocketAddr,
+) -> Result<TlsStream<TcpStream>, NodeCode> {
     let tcp = TcpStream::connect(address)
         .await
         .map_err(|_| NodeCode::DIAL_FAILED)?;
     // A call is one small exchange: waiting to fill a segment only delays it.
     tcp.set_nodelay(true).map_err(|_| NodeCode::DIAL_FAILED)?;
-    let name = ServerName::IpAddress(endpoint.address.into());
-    let stream = TlsConnector::from(Arc::new(config))
-        .connect(name, tcp)
-        .await
-        .map_err(|_| NodeCode::TLS_FAILED)?;
+    let stream = connector.connect(name, tcp).await;
+    let stream = stream.map_err(|error| failed_handshake(&error))?;
     if stream.get_ref().1.alpn_protocol() == Some(b"h2") {
         Ok(stream)
     } else {
         Err(NodeCode::TLS_FAILED)
+    }
+}
+
+/// Every Talos authority has the same name, so another one's certificate fails by its signature.
+fn failed_handshake(error: &std::io::Error) -> NodeCode {
+    match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+        Some(rustls::Error::InvalidCertificate(
+            CertificateError::UnknownIssuer
+            | CertificateError::BadSignature
+            | CertificateError::UnsupportedSignatureAlgorithmForPublicKeyContext { .. },
+        )) => NodeCode::NOT_OF_CLUSTER,
+        _ => NodeCode::TLS_FAILED,
     }
 }

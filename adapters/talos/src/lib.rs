@@ -1,8 +1,8 @@
 //! Talos, over its own API: the read-only client behind [`NodeReader`] and the mutating
 //! client behind [`NodeWriter`].
 //!
-//! A use opens one connection to the one endpoint it was given and closes it at its end;
-//! nothing is pooled, retried or forwarded, and no request carries node routing metadata.
+//! A use opens one connection, to its node or to a control plane that forwards to it, and closes
+//! it at its end; nothing is pooled, and no call is made again.
 //! What a node answered leaves this crate as values, classes and codes: never as text, in
 //! no error, no log and no Debug.
 //!
@@ -14,6 +14,7 @@ mod classify;
 mod connection;
 mod dial;
 mod organization;
+mod reach;
 mod reader;
 mod wire;
 mod writer;

@@ -18,13 +18,13 @@ use prost::Message;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
 
-use crate::connection::{Connection, MAX_MESSAGE_BYTES, Outcome, READ_CALLS};
+use crate::connection::{Connection, MAX_MESSAGE_BYTES, Outcome, READ_CALLS, Refusal};
 use crate::wire::read::cosi::resource::state_client::StateClient;
 use crate::wire::read::cosi::resource::{GetRequest, GetResponse, Metadata};
 use crate::wire::read::machine::machine_service_client::MachineServiceClient;
 use crate::wire::read::machine::{HostnameResponse, VersionResponse};
 use crate::wire::read::specs;
-use crate::{access, classify, dial};
+use crate::{access, classify, reach};
 
 /// The read-only client. It holds nothing: each observation brings its own access.
 #[derive(Clone, Copy, Debug, Default)]
@@ -42,14 +42,9 @@ impl NodeReader for ReadOnlyTalos {
         asked: Asked,
         limits: ReadLimits,
     ) -> NodeObservation {
-        let connected = timeout(limits.connect, async {
-            let stream = dial::dial(access, endpoint).await?;
-            Connection::open(stream, endpoint, READ_CALLS).await
-        });
-        let connection = match connected.await {
-            Ok(Ok(connection)) => connection,
-            Ok(Err(code)) => return NodeObservation::unread(asked, classify::unread(code)),
-            Err(_) => return NodeObservation::unread(asked, classify::unread(NodeCode::NO_ANSWER)),
+        let connection = match reach::connect(access, endpoint, READ_CALLS, limits.connect).await {
+            Ok(connection) => connection,
+            Err(code) => return NodeObservation::unread(asked, classify::unread(code)),
         };
         Session {
             connection,
@@ -247,15 +242,24 @@ impl Session {
         if let Some(lost) = self.lost {
             return Err(lost);
         }
-        let unread = match timeout(self.call, call).await {
-            Err(_) => classify::unread(NodeCode::NO_ANSWER),
+        let forwarded = self.connection.is_forwarded();
+        let limit = match forwarded {
+            true => self.call.max(reach::FORWARDED_CALL),
+            false => self.call,
+        };
+        let (mut unread, status) = match timeout(limit, call).await {
+            Err(_) => (classify::unread(NodeCode::NO_ANSWER), None),
             Ok(result) => match self.connection.outcome(result) {
                 Outcome::Answer(answer) => return Ok(answer),
-                Outcome::Refusal(refusal) => classify::unread_status(refusal.code),
-                Outcome::Ours(code) => classify::unread(code),
+                Outcome::Refusal(refusal) => (classify::unread_status(refusal.code), Some(refusal)),
+                Outcome::Ours(code) => (classify::unread(code), None),
             },
         };
         if unread.class == UnreadClass::Unreachable {
+            if forwarded {
+                let status = status.as_ref().map(Refusal::text);
+                unread = classify::unreachable_behind(unread.code, status);
+            }
             self.lost = Some(unread);
         }
         Err(unread)

@@ -17,7 +17,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::classify::{Accepted, Ended, response_class};
 use crate::connection::{Connection, MAX_MESSAGE_BYTES, Outcome, WRITE_CALLS};
-use crate::dial;
+use crate::reach;
 use crate::wire::write::machine::apply_configuration_request::Mode;
 use crate::wire::write::machine::machine_service_client::MachineServiceClient;
 use crate::wire::write::machine::{ApplyConfigurationRequest, ApplyConfigurationResponse};
@@ -55,10 +55,10 @@ impl<P: Send + 'static> NodeWriter for MutatingTalos<P> {
         deadline: Duration,
     ) -> ApplyAnswer {
         let until = Instant::now() + deadline;
-        let connected = timeout_at(until, async {
-            let stream = dial::dial(access, endpoint).await?;
-            Connection::open(stream, endpoint, WRITE_CALLS).await
-        });
+        let connected = timeout_at(
+            until,
+            reach::connect(access, endpoint, WRITE_CALLS, deadline),
+        );
         let connection = match connected.await {
             Ok(Ok(connection)) => connection,
             // A failed dial is no proof that nothing was sent by an earlier attempt, and is

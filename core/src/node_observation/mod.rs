@@ -25,6 +25,12 @@ pub enum Unread {
     NotAsked,
     /// The cluster's access, or the endpoint, did not admit a read.
     TalosAccessUnavailable,
+    /// None of the cluster's Talos endpoints took the call.
+    EndpointUnreachable,
+    /// One did, and got no answer from the node.
+    MachineUnreachable,
+    /// A node answers whose certificate is not from the cluster's authority, as after a reset.
+    NotOfCluster,
     /// The node answered this one read with an error.
     Refused,
     /// The answer was not of its form.
@@ -36,19 +42,36 @@ pub enum Unread {
 }
 
 impl Unread {
-    pub const ALL: [Unread; 6] = [
+    pub const ALL: [Unread; 9] = [
         Unread::NotAsked,
         Unread::TalosAccessUnavailable,
+        Unread::EndpointUnreachable,
+        Unread::MachineUnreachable,
+        Unread::NotOfCluster,
         Unread::Refused,
         Unread::Malformed,
         Unread::Absent,
         Unread::Interrupted,
     ];
 
+    /// Whether the machine said nothing at all.
+    pub const fn is_silence(self) -> bool {
+        matches!(
+            self,
+            Unread::TalosAccessUnavailable
+                | Unread::EndpointUnreachable
+                | Unread::MachineUnreachable
+                | Unread::NotOfCluster
+        )
+    }
+
     pub const fn as_str(self) -> &'static str {
         match self {
             Unread::NotAsked => "not-asked",
             Unread::TalosAccessUnavailable => "talos-access-unavailable",
+            Unread::EndpointUnreachable => "endpoint-unreachable",
+            Unread::MachineUnreachable => "machine-unreachable",
+            Unread::NotOfCluster => "not-of-cluster",
             Unread::Refused => "refused",
             Unread::Malformed => "malformed",
             Unread::Absent => "absent",
@@ -231,10 +254,9 @@ impl Values {
 
     /// Whether the access was read and the node did not answer.
     pub fn silent(&self) -> bool {
-        let silent = Some(Unread::TalosAccessUnavailable);
         self.access.value().is_some()
-            && self.identity.cause() == silent
-            && self.running_version.cause() == silent
+            && self.identity.cause().is_some_and(Unread::is_silence)
+            && self.running_version.cause().is_some_and(Unread::is_silence)
     }
 }
 

@@ -72,7 +72,7 @@ fn a_key_with_taloss_own_label_is_read_where_the_pem_reader_alone_finds_none() {
     assert!(ReadOnlyTalos.access(document.as_bytes()).is_ok());
 }
 
-// covers-part: PA-TAL-6 (endpoints and nodes that a talosconfig lists are not used)
+// covers-part: PA-TAL-6 (endpoints and nodes that a talosconfig lists are not used for a node that is dialled directly)
 #[tokio::test]
 async fn the_selected_context_is_used_and_its_endpoints_and_nodes_are_not() {
     let machine = Machine::worker();

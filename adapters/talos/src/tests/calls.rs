@@ -5,8 +5,8 @@ use prost::Message as _;
 use prost_types::FileDescriptorSet;
 
 use super::{EVERYTHING, Machine, PATIENT};
-use crate::connection::{Connection, Outcome, READ_CALLS, WRITE_CALLS};
-use crate::dial;
+use crate::connection::{Outcome, READ_CALLS, WRITE_CALLS};
+use crate::reach;
 use crate::wire::write::machine::apply_configuration_request::Mode;
 use crate::wire::write::machine::machine_service_client::MachineServiceClient;
 use crate::wire::write::machine::{ApplyConfigurationRequest, ApplyConfigurationResponse};
@@ -43,7 +43,7 @@ fn beyond_reading<'a>(methods: &[&'a str]) -> Vec<&'a str> {
     beyond
 }
 
-// covers: PA-TAL-6 (the client that observes nodes can only read, and only the node that it dials)
+// covers: PA-TAL-6 (the client that observes nodes can only read, and only the node that it is given)
 #[tokio::test]
 async fn the_read_only_client_has_its_three_calls_and_an_added_one_is_noticed() {
     // By type: the sources of its generated clients.
@@ -92,8 +92,8 @@ async fn mutate(
     allowed: &'static [&'static str],
     mode: Mode,
 ) -> Outcome<ApplyConfigurationResponse> {
-    let stream = dial::dial(&machine.access("admin"), machine.endpoint).await;
-    let opened = Connection::open(stream.unwrap(), machine.endpoint, allowed).await;
+    let access = machine.access("admin");
+    let opened = reach::connect(&access, machine.endpoint, allowed, PATIENT.connect).await;
     let connection = opened.unwrap();
     let mut client = MachineServiceClient::with_origin(connection.clone(), connection.origin());
     let request = ApplyConfigurationRequest {
@@ -120,14 +120,14 @@ async fn a_request_whose_mode_is_left_at_zero_or_automatic_reboots_the_node() {
     assert!(ApplyConfigurationRequest::default().mode() == Mode::Reboot);
 }
 
-// covers-part: PA-TAL-6 (no request asks a node to pass it on)
+// covers-part: PA-TAL-6 (no request to a node that is dialled directly asks to be passed on)
 #[tokio::test]
 async fn the_node_counts_routing_metadata_when_a_request_carries_it() {
     let machine = Machine::worker();
     let seen = ReadOnlyObserver(&machine).observe().await;
     assert_eq!(seen, 0);
-    let stream = dial::dial(&machine.access("admin"), machine.endpoint).await;
-    let opened = Connection::open(stream.unwrap(), machine.endpoint, READ_CALLS).await;
+    let access = machine.access("admin");
+    let opened = reach::connect(&access, machine.endpoint, READ_CALLS, PATIENT.connect).await;
     let connection = opened.unwrap();
     let mut client =
         crate::wire::read::machine::machine_service_client::MachineServiceClient::with_origin(

@@ -26,6 +26,18 @@ fn table() -> Vec<(Code, &'static str, ResponseClass, bool)> {
         (invalid, "config not found", RefusedValidation, true),
         (
             invalid,
+            "unknown keys found during decoding:\nx",
+            RefusedValidation,
+            true,
+        ),
+        (
+            invalid,
+            "error decoding  to *v1alpha1.Config: x",
+            RefusedValidation,
+            true,
+        ),
+        (
+            invalid,
             "the applied machine configuration doesn't contain v1alpha1 config, did you mean",
             RefusedValidation,
             true,

@@ -3,6 +3,7 @@
 mod access;
 mod calls;
 mod classes;
+mod forwarded;
 mod reader;
 mod wire;
 mod writer;

@@ -214,7 +214,7 @@ async fn a_reader_reads_all_but_the_configuration_and_an_etcd_role_nothing() {
 }
 
 #[tokio::test]
-async fn another_clusters_access_and_a_refused_port_are_access_unavailable() {
+async fn a_node_of_another_cluster_is_told_from_a_refused_port() {
     let machine = Machine::worker();
     let other = TalosNode::start(&Options::default()).unwrap();
     let document = other.talosconfig("admin").unwrap();
@@ -222,7 +222,8 @@ async fn another_clusters_access_and_a_refused_port_are_access_unavailable() {
     let seen = ReadOnlyTalos
         .observe(&foreign, machine.endpoint, EVERYTHING, PATIENT)
         .await;
-    all_unread(&seen, unread(UnreadClass::Unreachable, "tls-failed"));
+    let cause = seen.identity.unwrap_err().cause();
+    assert_eq!(cause, node_observation::Unread::NotOfCluster);
     machine
         .node
         .control()

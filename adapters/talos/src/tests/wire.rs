@@ -31,7 +31,13 @@ async fn a_long_quiet_call_sends_no_keep_alive_pings_and_the_node_would_count_th
     assert_eq!(machine.count("pings").await, 0);
 
     // Control: a connection with keep-alive is counted by the same node.
-    let stream = dial::dial(&machine.access("admin"), machine.endpoint).await;
+    let stream = dial::dial(
+        &machine.access("admin"),
+        "127.0.0.1",
+        machine.endpoint.port,
+        super::DEADLINE,
+    )
+    .await;
     let (sender, driver) = Builder::new(TokioExecutor::new())
         .timer(TokioTimer::new())
         .keep_alive_interval(Duration::from_millis(100))

@@ -282,7 +282,7 @@ async fn an_access_that_the_node_does_not_trust_sends_nothing() {
     is(
         foreign.apply(&text).await,
         ResponseClass::Transport,
-        "tls-failed",
+        "not-of-cluster",
     );
     assert_eq!(machine.count("calls").await, calls);
 }

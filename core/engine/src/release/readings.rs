@@ -50,7 +50,12 @@ pub(crate) async fn of_machines<W: World>(
     if let Some((first, _)) = seen.first()
         && !some_node_answered(&rules, &said)
     {
-        let silent = PublicationRefusal::Unread(Unread::TalosAccessUnavailable);
+        let cause = first
+            .values
+            .identity
+            .cause()
+            .filter(|cause| cause.is_silence());
+        let silent = PublicationRefusal::Unread(cause.unwrap_or(Unread::TalosAccessUnavailable));
         return Err(refusal::evidence(first, silent).into());
     }
     let mut readings = Vec::with_capacity(seen.len());

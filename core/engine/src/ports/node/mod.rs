@@ -2,12 +2,12 @@
 //! request that may change it.
 //!
 //! A [`NodeReader`] cannot change a node; a [`NodeWriter`]'s request takes a committed attempt by
-//! value. Both dial the endpoint they are given and nothing else.
+//! value. Both call the node they are given and no other.
 
 use std::future::Future;
 use std::time::Duration;
 
-use bronzeward_core::machine::Endpoint;
+use bronzeward_core::machine::{Endpoint, Forwarder};
 use bronzeward_core::node_observation;
 use bronzeward_core::node_observation::{
     AccessVersion, ConfigurationRead, Health, NodeIdentity, Read, RunningVersion, Values,
@@ -19,7 +19,7 @@ use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::name::MachineName;
 use zeroize::Zeroizing;
 
-/// The three parts of a talosconfig that are used, DER-encoded. It lives as
+/// The parts of a talosconfig that are used, keys and certificates in DER. It lives as
 /// long as the one use it was read for, and has no form that could be shown or copied:
 ///
 /// ```compile_fail
@@ -36,6 +36,7 @@ pub struct TalosAccess {
     certificates: Vec<Vec<u8>>,
     key: Zeroizing<Vec<u8>>,
     expires: Option<DbTime>,
+    forwarders: Vec<Forwarder>,
 }
 
 impl TalosAccess {
@@ -47,6 +48,7 @@ impl TalosAccess {
             certificates,
             key: Zeroizing::new(key),
             expires: None,
+            forwarders: Vec::new(),
         }
     }
 
@@ -55,6 +57,16 @@ impl TalosAccess {
     pub fn expiring(self, at: DbTime) -> Self {
         let expires = Some(at);
         Self { expires, ..self }
+    }
+
+    /// With these as the way to nodes that are not dialled directly.
+    #[must_use]
+    pub fn through(self, forwarders: Vec<Forwarder>) -> Self {
+        Self { forwarders, ..self }
+    }
+
+    pub fn forwarders(&self) -> &[Forwarder] {
+        &self.forwarders
     }
 
     pub fn expires(&self) -> Option<DbTime> {
@@ -92,8 +104,14 @@ pub struct NodeCode(&'static str);
 impl NodeCode {
     /// No connection was made.
     pub const DIAL_FAILED: NodeCode = NodeCode("dial-failed");
-    /// The handshake failed: another authority, or a certificate that one side refused.
+    /// The handshake failed, as for a certificate of another address.
     pub const TLS_FAILED: NodeCode = NodeCode("tls-failed");
+    /// The node's certificate is from another authority.
+    pub const NOT_OF_CLUSTER: NodeCode = NodeCode("not-of-cluster");
+    /// No forwarder took a connection, or the one that did lost it.
+    pub const ENDPOINT_UNREACHABLE: NodeCode = NodeCode("endpoint-unreachable");
+    /// A forwarder got no answer from the node.
+    pub const MACHINE_UNREACHABLE: NodeCode = NodeCode("machine-unreachable");
     /// No answer within our deadline.
     pub const NO_ANSWER: NodeCode = NodeCode("no-answer");
     /// The connection ended, or carried something that is not gRPC.
@@ -101,9 +119,12 @@ impl NodeCode {
     /// An answer that is not what the call answers.
     pub const MALFORMED: NodeCode = NodeCode("malformed");
 
-    const OURS: [NodeCode; 5] = [
+    const OURS: [NodeCode; 8] = [
         Self::DIAL_FAILED,
         Self::TLS_FAILED,
+        Self::NOT_OF_CLUSTER,
+        Self::ENDPOINT_UNREACHABLE,
+        Self::MACHINE_UNREACHABLE,
         Self::NO_ANSWER,
         Self::CONNECTION_LOST,
         Self::MALFORMED,
@@ -157,7 +178,12 @@ impl NodeCode {
         let ours = match self {
             Self::NO_ANSWER => "deadline-exceeded",
             Self::MALFORMED => "internal",
-            Self::DIAL_FAILED | Self::TLS_FAILED | Self::CONNECTION_LOST => "unavailable",
+            Self::DIAL_FAILED
+            | Self::TLS_FAILED
+            | Self::NOT_OF_CLUSTER
+            | Self::ENDPOINT_UNREACHABLE
+            | Self::MACHINE_UNREACHABLE
+            | Self::CONNECTION_LOST => "unavailable",
             NodeCode(name) => name,
         };
         (0_i32..)
@@ -220,9 +246,14 @@ impl Unread {
     }
 
     /// As an observation records it.
-    pub const fn cause(self) -> node_observation::Unread {
+    pub fn cause(self) -> node_observation::Unread {
         match self.class {
-            UnreadClass::Unreachable => node_observation::Unread::TalosAccessUnavailable,
+            UnreadClass::Unreachable => match self.code {
+                NodeCode::NOT_OF_CLUSTER => node_observation::Unread::NotOfCluster,
+                NodeCode::ENDPOINT_UNREACHABLE => node_observation::Unread::EndpointUnreachable,
+                NodeCode::MACHINE_UNREACHABLE => node_observation::Unread::MachineUnreachable,
+                _ => node_observation::Unread::TalosAccessUnavailable,
+            },
             UnreadClass::Denied | UnreadClass::Failed => node_observation::Unread::Refused,
             UnreadClass::Absent => node_observation::Unread::Absent,
             UnreadClass::Malformed => node_observation::Unread::Malformed,
@@ -231,7 +262,7 @@ impl Unread {
 
     /// The same for the configuration, where a refused credential is a cause of
     /// `talos-access-unavailable`.
-    pub const fn cause_of_configuration(self) -> node_observation::Unread {
+    pub fn cause_of_configuration(self) -> node_observation::Unread {
         match self.class {
             UnreadClass::Denied => node_observation::Unread::TalosAccessUnavailable,
             UnreadClass::Unreachable
@@ -382,7 +413,7 @@ fn recorded<T>(reading: Reading<T>, cause: fn(Unread) -> node_observation::Unrea
 
 /// The read-only client. Its calls are a closed list, and none of them changes a node.
 pub trait NodeReader: Send + Sync + 'static {
-    /// Reads a talosconfig document in memory. Its endpoints and nodes are ignored.
+    /// Reads a talosconfig document in memory. Its nodes are ignored.
     fn access(&self, talosconfig: &[u8]) -> Result<TalosAccess, NotUsable>;
 
     /// Observes the node at `endpoint` over one connection.

@@ -4,29 +4,41 @@
 //! A refusal names the member and the rule, never the text. A machine's endpoint is an address and
 //! no host name, since a name can move between two connections.
 
+mod forwarder;
+
+pub use forwarder::Forwarder;
+
 use bronzeward_words::name::Malformed;
 use std::fmt;
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 const fn malformed<T>(member: &'static str, rule: &'static str) -> Result<T, Malformed> {
     Err(Malformed { member, rule })
 }
 
-/// Where a node is dialled: an address literal and a port.
+/// Where a node is called: an address literal, a port, and the way there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Endpoint {
     pub address: IpAddr,
     pub port: u16,
+    /// Whether the node is dialled itself. If not, a [`Forwarder`] of its cluster is, and gets the
+    /// address alone: Talos forwards to its own port.
+    pub direct: bool,
 }
+
+/// What follows the address of an endpoint that is not dialled itself, wherever it is recorded.
+const FORWARDED: &str = " forwarded";
 
 /// The port of Talos's API, when an endpoint names none.
 pub const TALOS_PORT: u16 = 50_000;
 
 impl Endpoint {
-    /// `10.55.0.3`, `10.55.0.3:50000`, `[fd00::3]`, `[fd00::3]:50000`.
+    /// `10.55.0.3`, `10.55.0.3:50000`, `[fd00::3]`, `[fd00::3]:50000`, `10.55.0.3:50000 forwarded`.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         const MEMBER: &str = "talosEndpoint";
         const LITERAL: &str = "must be an IPv4 literal or an IPv6 literal in brackets";
+        let forwarded = text.strip_suffix(FORWARDED);
+        let (text, direct) = (forwarded.unwrap_or(text), forwarded.is_none());
         let (address, port) = match text.strip_prefix('[') {
             Some(rest) => {
                 let Some((inner, port)) = rest.split_once(']') else {
@@ -47,9 +59,17 @@ impl Endpoint {
             }
         };
         match parse_port(port) {
-            Some(port) => Ok(Self { address, port }),
+            Some(port) => Ok(Self {
+                address,
+                port,
+                direct,
+            }),
             None => malformed(MEMBER, "must have a port from 1 to 65535, or none"),
         }
+    }
+
+    pub const fn socket(self) -> SocketAddr {
+        SocketAddr::new(self.address, self.port)
     }
 }
 
@@ -66,10 +86,8 @@ fn parse_port(text: &str) -> Option<u16> {
 
 impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.address {
-            IpAddr::V4(address) => write!(f, "{address}:{}", self.port),
-            IpAddr::V6(address) => write!(f, "[{address}]:{}", self.port),
-        }
+        let way = if self.direct { "" } else { FORWARDED };
+        write!(f, "{}{way}", self.socket())
     }
 }
 
@@ -205,24 +223,7 @@ pub fn parse_cluster_endpoint(text: &str) -> Result<String, Malformed> {
     let Some(authority) = text.strip_prefix("https://") else {
         return malformed(MEMBER, RULE);
     };
-    let (host, port) = match authority.strip_prefix('[') {
-        Some(rest) => match rest.split_once(']') {
-            Some((inner, port)) if inner.parse::<Ipv6Addr>().is_ok() => ("v6", port),
-            _ => return malformed(MEMBER, RULE),
-        },
-        None => authority.split_at(authority.find(':').unwrap_or(authority.len())),
-    };
-    let named = (1..=253).contains(&host.len())
-        && host.split('.').all(|label| {
-            !label.is_empty()
-                && label.len() <= 63
-                && !label.starts_with('-')
-                && !label.ends_with('-')
-                && label
-                    .bytes()
-                    .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
-        });
-    if !named || parse_port(port).is_none() {
+    if Forwarder::of_authority(authority).is_none() {
         return malformed(MEMBER, RULE);
     }
     Ok(text.to_owned())
@@ -240,6 +241,7 @@ mod tests {
             ("10.55.0.3:1", "10.55.0.3:1"),
             ("10.55.0.3:65535", "10.55.0.3:65535"),
             ("[fd00::3]", "[fd00::3]:50000"),
+            ("[fd00::3] forwarded", "[fd00::3]:50000 forwarded"),
             ("[FD00:0::3]:6443", "[fd00::3]:6443"),
         ] {
             assert_eq!(Endpoint::parse(text).unwrap().to_string(), stored);

@@ -11,8 +11,10 @@ use bronzeward_words::rules::{Rule, Rules};
 use super::{Ingester, Stop};
 use crate::ingestion::commit::Owned;
 use crate::machine::name::take_hostname;
-use crate::ports::node::{Asked, NodeReader, NotUsable, ReadFailure};
-use crate::ports::provider::IngestionSecrets;
+use crate::ports::node::{
+    Asked, NodeCode, NodeReader, NotUsable, ReadFailure, Unread, UnreadClass,
+};
+use crate::ports::provider::{Failure, IngestionSecrets};
 use crate::ports::store::{InventoryReads, Snapshot, Store};
 use crate::talos_access;
 use crate::world::World;
@@ -40,7 +42,7 @@ impl<W: World> Ingester<W> {
                 .naming("cluster", target.cluster)
         };
         let access = self.ingestion.read_talos_access(target.cluster).await;
-        let access = access.map_err(|_| unavailable())?;
+        let access = access.map_err(|failure| unread_access(unavailable(), failure))?;
         let version = AccessVersion {
             path: access.version.path.clone(),
             version: i64::try_from(access.version.version).map_err(|_| unavailable())?,
@@ -72,7 +74,9 @@ impl<W: World> Ingester<W> {
         let seen = reading.await;
         drop(usable);
         match &seen.identity {
-            Err(unread) => return Err(unread_problem(machine, unread.of_identity()).into()),
+            Err(unread) => {
+                return Err(unread_problem(machine, *unread, unread.of_identity()).into());
+            }
             Ok(identity) => {
                 if let Some(mismatch) = identity.mismatch(&target.identity)
                     && !self.db.rules().holds(Rule::IngestionIdentity, false)
@@ -84,7 +88,9 @@ impl<W: World> Ingester<W> {
         Box::pin(take_hostname(&self.db, machine, &seen)).await;
         match seen.configuration {
             Some(Ok(configuration)) => Ok(Unresolved::new(configuration.into_bytes())),
-            Some(Err(unread)) => Err(unread_problem(machine, unread.of_configuration()).into()),
+            Some(Err(unread)) => {
+                Err(unread_problem(machine, unread, unread.of_configuration()).into())
+            }
             None => Err(Problem::internal("The node's configuration was not asked for.").into()),
         }
     }
@@ -109,13 +115,44 @@ impl<W: World> Ingester<W> {
     }
 }
 
-fn unread_problem(machine: MachineId, failure: ReadFailure) -> Problem {
-    match failure {
+/// What is wrong at the provider, where the operator can mend it.
+fn unread_access(problem: Problem, failure: Failure) -> Problem {
+    let words = match failure {
+        Failure::Absent => " OpenBao has no secret at access/talos/<cluster id>.",
+        Failure::Integrity => " Its secret at OpenBao has no text in a member named talosconfig.",
+        _ => " OpenBao did not give it.",
+    };
+    problem.say(words).naming("cause", failure.code())
+}
+
+fn unread_problem(machine: MachineId, unread: Unread, failure: ReadFailure) -> Problem {
+    const ROLE: &str = "The certificate of the cluster's talosconfig needs the role os:admin: \
+                        no other may read a configuration.";
+    let denied = unread.class == UnreadClass::Denied;
+    let words = match unread.code {
+        _ if denied => ROLE,
+        NodeCode::NOT_OF_CLUSTER => {
+            "A node answers, but its certificate is not from the talosconfig's authority: it was \
+             reset, it is another machine, or the talosconfig is not this cluster's."
+        }
+        NodeCode::ENDPOINT_UNREACHABLE => {
+            "None of the cluster's Talos endpoints took the call. They are its talosEndpoints, \
+             or else those of its talosconfig."
+        }
+        NodeCode::MACHINE_UNREACHABLE => {
+            "A Talos endpoint of the cluster took the call, and the machine did not answer it."
+        }
+        _ => "The machine did not answer, or did not accept the cluster's Talos access.",
+    };
+    let problem = match failure {
         ReadFailure::AccessUnavailable => Problem::new(ProblemCode::TalosAccessUnavailable)
-            .say("The machine did not answer, or did not accept the cluster's Talos access.")
+            .say(words)
             .naming("machine", machine),
+        ReadFailure::IdentityUnread if denied => mismatched(machine, None)
+            .say(" The talosconfig lacks the role os:admin, or a Talos endpoint is a worker."),
         ReadFailure::IdentityUnread => mismatched(machine, None),
-    }
+    };
+    problem.naming("cause", unread.code.as_str())
 }
 
 fn mismatched(machine: MachineId, how: Option<IdentityMismatch>) -> Problem {
@@ -132,7 +169,8 @@ fn mismatched(machine: MachineId, how: Option<IdentityMismatch>) -> Problem {
             "The node is of another Talos cluster than its cluster's record says. Until a \
              machine was imported, the record's talosClusterId can be replaced."
         }
-        _ => "The node is not the recorded machine.",
+        Some(_) => "The node is not the recorded machine.",
+        None => "The node did not say who it is.",
     };
     Problem::new(ProblemCode::MachineIdentityMismatch)
         .say(words)

@@ -211,7 +211,9 @@ fn broken() -> Refused {
 }
 
 fn no_executor() -> Refused {
-    Problem::dependency_unavailable("This process has no executor that could look.").into()
+    Problem::dependency_unavailable("The machine must be read first, and the configuration of ")
+        .say("this process has no block `execution`. Ask a process that has one.")
+        .into()
 }
 
 /// What a missing observation answers; what it recorded before stays.

@@ -7,6 +7,7 @@ use std::any::Any;
 
 use bronzeward_engine::ports::store::{EntryRow, NewAccounting};
 use bronzeward_engine::rows::{ClaimRow, DraftRow, MachineStateRow};
+use bronzeward_words::TimelineKind;
 
 use crate::store::authoring::{Head, Idempotent};
 use crate::store::execution::{AttemptRow, Operation};
@@ -121,7 +122,7 @@ impl Defect {
             }
             Self::EntryNumberSkipped => {
                 if let Some(entry) = row.downcast_mut::<EntryRow>()
-                    && entry.kind == "response"
+                    && entry.kind == TimelineKind::Response
                 {
                     entry.number += 1;
                 }

@@ -7,6 +7,7 @@ use bronzeward_core::recovery::scope::{Missing, ScopeState};
 use bronzeward_core::recovery::{EntryRequest, RestoredBackup};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
+use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
     Decided, MarkRow, NewDecommission, NewScopeAccounting, NewScopeMark, NewScopeRelease, Reading,
     RecoveryEntry, RecoveryExit, RecoveryReads, RecoveryWrites,
@@ -30,16 +31,6 @@ use crate::schema::{
 };
 use crate::store::{Access, PgRows, PgTx};
 use crate::time::Stamp;
-
-/// The entries that change an operation's state. An ownership transition that does has an
-/// operation state entry beside it.
-const MOVES: [&str; 5] = [
-    "commitment",
-    "attempt",
-    "response",
-    "operation-state",
-    "adoption-record",
-];
 
 impl<M: Access> RecoveryReads for PgRows<M> {
     async fn unended_claims(&mut self) -> Out<Vec<IngestionId>> {
@@ -222,7 +213,7 @@ impl<M: Access> RecoveryReads for PgRows<M> {
         let query = dsl::timeline_event
             .filter(dsl::machine_id.eq(of.to_string()))
             .filter(dsl::number.gt(revision.0))
-            .filter(dsl::kind.eq_any(MOVES))
+            .filter(dsl::kind.eq_any(EntryMark::ChangesState.words()))
             .count();
         let found: i64 = self.one(query).await?;
         Ok(found > 0)

@@ -7,6 +7,7 @@ use bronzeward_engine::ports::store::{
     TimelineWrites,
 };
 use bronzeward_words::id::{MachineId, OperationId, PlanId};
+use bronzeward_words::{EventKind, TimelineKind};
 use diesel::prelude::*;
 
 use crate::convert::{Out, fault, id, json, member, opt_id, opt_signed};
@@ -42,7 +43,7 @@ impl Entry {
         };
         Ok(EntryRow {
             number: self.number,
-            kind: self.kind,
+            kind: EventKind::parse(&self.kind).ok_or_else(fault)?,
             operation: opt_id(self.operation_id.as_deref())?,
             plan: opt_id(self.plan_id.as_deref())?,
             actor: opt_signed(self.principal_id.as_deref(), self.role.as_deref())?,
@@ -111,7 +112,7 @@ impl<M: Access> TimelineReads for PgRows<M> {
         let query = dsl::timeline_event
             .filter(dsl::machine_id.eq(machine.to_string()))
             .filter(dsl::plan_id.eq(plan.to_string()))
-            .filter(dsl::kind.eq("refusal"))
+            .filter(dsl::kind.eq(TimelineKind::Refusal.as_str()))
             .order(dsl::number.desc())
             .limit(1)
             .select(Entry::as_select());
@@ -157,7 +158,7 @@ impl PgTx {
             dsl::machine_id.eq(of.map(|machine| machine.to_string())),
             dsl::operation_id.eq(entry.operation.map(|operation| operation.to_string())),
             dsl::number.eq(number),
-            dsl::kind.eq(entry.kind),
+            dsl::kind.eq(entry.kind.as_str()),
             dsl::plan_id.eq(entry.plan.map(|plan| plan.to_string())),
             dsl::principal_id.eq(entry.actor.map(|actor| actor.principal.to_string())),
             dsl::role.eq(entry.actor.map(|actor| actor.role.as_str())),

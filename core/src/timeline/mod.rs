@@ -1,12 +1,14 @@
-//! A machine's timeline: what an entry says, and who it is by.
+//! A machine's timeline: what each kind of entry says.
 //!
 //! The data is one enum, so that no reader can forget a new kind. No digest of a configuration, no
 //! text of an answer and no secret is in an entry.
 
+mod declare;
 mod members;
 
 use std::collections::BTreeMap;
 
+use self::declare::entries;
 use crate::drift::Resolution;
 use crate::fence::Generation;
 use crate::machine::Endpoint;
@@ -14,32 +16,46 @@ use crate::node_observation::{AccessVersion, Read, Unread};
 use crate::operation::OperationState;
 use crate::operation::attempt::ResponseClass;
 use crate::operation::preflight::ArtifactCheck;
-use crate::principal::{By, Signed};
+use crate::principal::Signed;
+use crate::problem::Member;
 use crate::recovery::scope::{Missing, ScopeState};
 use crate::revision::{BaselineRevision, TimelineRevision};
 use crate::time::DbTime;
 use bronzeward_machineconfig::text::path::ShownPath;
-use bronzeward_words::AppliedSource;
 use bronzeward_words::PreflightCause;
 use bronzeward_words::Purpose;
 use bronzeward_words::SelfApprovalReason;
 use bronzeward_words::id::{
-    ActId, ApprovalId, AttemptId, EpochId, MachineId, ObservationId, OperationId, PlanId,
-    PrincipalId, ReleaseId,
+    ApprovalId, AttemptId, EpochId, ObservationId, OperationId, PlanId, PrincipalId, ReleaseId,
 };
 use bronzeward_words::name::MachineName;
+use bronzeward_words::{AppliedSource, EventKind, PlanKind, TimelineKind};
 
-/// An entry of a machine's timeline.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Entry {
-    pub machine: MachineId,
-    /// Allocated under the machine row's lock: its order is commit order.
-    pub revision: TimelineRevision,
-    pub at: DbTime,
-    pub by: By,
-    /// The act it belongs to, where a request made it.
-    pub act: Option<ActId>,
-    pub data: Data,
+/// What the stores look for among entries, whatever their kinds are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EntryMark {
+    /// It puts its operation in a state, which may be the same one under another owner.
+    Moves,
+    /// Its operation is in another state after it. An ownership transition that changes the state
+    /// has such an entry beside it.
+    ChangesState,
+    /// A classification from before it no longer holds, so no retry may rest on that one.
+    Outdates,
+    /// It says what its operation completed with.
+    Completes,
+}
+
+impl EntryMark {
+    pub fn is_on(self, kind: EventKind) -> bool {
+        matches!(kind, EventKind::Entry(kind) if marks(kind).contains(&self))
+    }
+
+    /// The kinds that have the mark, as a table spells them.
+    pub fn words(self) -> Vec<&'static str> {
+        let kinds = TimelineKind::ALL.into_iter();
+        let marked = kinds.filter(|kind| marks(*kind).contains(&self));
+        marked.map(TimelineKind::as_str).collect()
+    }
 }
 
 /// A classification's outcome as its entry names it.
@@ -66,68 +82,66 @@ impl Outcome {
     }
 }
 
-/// What an entry says.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Data {
+entries! {
     Plan {
         plan: PlanId,
-        operation: &'static str,
+        operation: PlanKind,
         release: ReleaseId,
-    },
+    };
     Approval {
         approval: ApprovalId,
         plan: PlanId,
         self_approval: Vec<SelfApprovalReason>,
         unseen_overwrite: bool,
-    },
+    };
     ApprovalRevocation {
         approval: ApprovalId,
         plan: PlanId,
         reason: String,
-    },
+    };
     IdentityRevocation {
         identity: PrincipalId,
         /// The live plans of this machine that identity approved.
         plans: Vec<PlanId>,
         reason: String,
-    },
+    };
     Cancellation {
         plan: PlanId,
         reason: String,
-    },
+    };
     ObservationStarted {
         observation: ObservationId,
         purpose: Purpose,
         endpoint: Endpoint,
         plan: Option<PlanId>,
         operation: Option<OperationId>,
-    },
+    };
     Observation {
         observation: ObservationId,
         purpose: Purpose,
         basis: TimelineRevision,
         access: Read<AccessVersion>,
         /// What was not read, by its member, and why.
-        unread: Vec<(&'static str, Unread)>,
-    },
+        unread: Vec<(&'static str, Unread)> as members::unread,
+    };
     UseTimeCheck {
         plan: PlanId,
         access: Read<AccessVersion>,
         artifact: ArtifactCheck,
-    },
+    };
     Commitment {
         plan: PlanId,
         operation: OperationId,
-    },
+    } [Moves, ChangesState] of Some(*operation);
     /// A refused commitment, attempt or adoption.
     Refusal {
         plan: PlanId,
         operation: Option<OperationId>,
         /// Everything that spoke against it, in the order of the checks.
-        failed: Vec<PreflightCause>,
+        failed: Vec<PreflightCause> as members::failed,
         /// Of an adoption whose machine runs something else: where the import differs.
-        differs: Option<Vec<ShownPath>>,
-    },
+        differs: Option<Vec<ShownPath>> as members::differs,
+    } of *operation;
     Attempt {
         operation: OperationId,
         attempt: AttemptId,
@@ -135,33 +149,33 @@ pub enum Data {
         route: Endpoint,
         transport_deadline: DbTime,
         verification_deadline: DbTime,
-    },
+    } [Moves, ChangesState] of Some(*operation);
     Response {
         operation: OperationId,
         attempt: AttemptId,
         class: ResponseClass,
         code: &'static str,
-    },
+    } [Moves, ChangesState, Outdates] of Some(*operation);
     OwnershipTransition {
         operation: OperationId,
         from: Generation,
         to: Generation,
         epoch: EpochId,
         /// Who asked for it, and why, where it was asked for.
-        requested: Option<(Signed, String)>,
-    },
+        requested: Option<(Signed, String)> as members::requested,
+    } [Moves, Outdates] of Some(*operation);
     Accounting {
         /// None for an attempt the restore erased.
-        attempt: Option<(OperationId, AttemptId)>,
+        attempt: Option<(OperationId, AttemptId)> as members::accounted,
         start: ObservationId,
         end: ObservationId,
         facts: BTreeMap<String, String>,
-    },
+    } of attempt.map(|(operation, _)| operation);
     Classification {
         operation: OperationId,
         outcome: Outcome,
         observation: Option<ObservationId>,
-    },
+    } [Outdates] of Some(*operation);
     OperationState {
         operation: OperationId,
         /// None for the state an operation is created in.
@@ -170,54 +184,54 @@ pub enum Data {
         cause: Option<&'static str>,
         observation: Option<ObservationId>,
         /// What a human gave, where a human decided it.
-        reason: Option<String>,
-    },
+        reason: Option<String> as members::reason_if_given,
+    } [Moves, ChangesState] of Some(*operation);
     AppliedChange {
         release: ReleaseId,
         source: AppliedSource,
-        baseline: BaselineRevision,
+        baseline: BaselineRevision as members::baseline,
         operation: OperationId,
         observation: ObservationId,
-    },
+    } [Completes] of Some(*operation);
     DriftOpened {
         observation: ObservationId,
         late_landing: Option<OperationId>,
-    },
+    };
     DriftExtended {
         drift: TimelineRevision,
         observation: ObservationId,
         late_landing: Option<OperationId>,
-    },
+    };
     DriftClosed {
         drift: TimelineRevision,
         resolution: Resolution,
         observation: Option<ObservationId>,
-    },
+    };
     Freeze {
         reason: Option<String>,
-    },
+    };
     Unfreeze {
         reason: String,
-    },
+    };
     AdoptionRecord {
         plan: PlanId,
         operation: OperationId,
         release: ReleaseId,
         observation: ObservationId,
-    },
+    } [ChangesState, Completes] of Some(*operation);
     EndpointChange {
         from: Endpoint,
         to: Endpoint,
         reason: Option<String>,
-    },
+    };
     NameChange {
         from: Option<MachineName>,
         to: MachineName,
         reason: Option<String>,
-    },
+    };
     RecoveryEntry {
         epoch: EpochId,
-    },
+    };
     ScopeState {
         from: ScopeState,
         to: ScopeState,
@@ -226,136 +240,22 @@ pub enum Data {
         /// The Desired release a mark checked.
         desired: Option<ReleaseId>,
         facts: BTreeMap<String, String>,
-    },
+    };
     ScopeRelease {
         epoch: EpochId,
         /// The mark it rests on.
         mark: TimelineRevision,
-    },
+    };
     /// The machine can never be observed again.
     Decommission {
         reason: String,
-    },
+    };
     /// The rest of the release goes on after this machine's operation had failed.
     Continuation {
         release: ReleaseId,
         failure: OperationId,
         reason: String,
-    },
-}
-
-impl Data {
-    /// The entry's `type`.
-    pub const fn kind(&self) -> &'static str {
-        match self {
-            Data::Plan { .. } => "plan",
-            Data::Approval { .. } => "approval",
-            Data::ApprovalRevocation { .. } => "approval-revocation",
-            Data::IdentityRevocation { .. } => "identity-revocation",
-            Data::Cancellation { .. } => "cancellation",
-            Data::ObservationStarted { .. } => "observation-started",
-            Data::Observation { .. } => "observation",
-            Data::UseTimeCheck { .. } => "use-time-check",
-            Data::Commitment { .. } => "commitment",
-            Data::Refusal { .. } => "refusal",
-            Data::Attempt { .. } => "attempt",
-            Data::Response { .. } => "response",
-            Data::OwnershipTransition { .. } => "ownership-transition",
-            Data::Accounting { .. } => "accounting",
-            Data::Classification { .. } => "classification",
-            Data::OperationState { .. } => "operation-state",
-            Data::AppliedChange { .. } => "applied-change",
-            Data::DriftOpened { .. } => "drift-opened",
-            Data::DriftExtended { .. } => "drift-extended",
-            Data::DriftClosed { .. } => "drift-closed",
-            Data::Freeze { .. } => "freeze",
-            Data::Unfreeze { .. } => "unfreeze",
-            Data::AdoptionRecord { .. } => "adoption-record",
-            Data::EndpointChange { .. } => "endpoint-change",
-            Data::NameChange { .. } => "name-change",
-            Data::RecoveryEntry { .. } => "recovery-entry",
-            Data::ScopeState { .. } => "scope-state",
-            Data::ScopeRelease { .. } => "scope-release",
-            Data::Decommission { .. } => "decommission",
-            Data::Continuation { .. } => "continuation",
-        }
-    }
-
-    /// The operation whose events the entry belongs to: from its commitment on.
-    pub const fn operation(&self) -> Option<OperationId> {
-        match self {
-            Data::Commitment { operation, .. }
-            | Data::Attempt { operation, .. }
-            | Data::Response { operation, .. }
-            | Data::OwnershipTransition { operation, .. }
-            | Data::Classification { operation, .. }
-            | Data::OperationState { operation, .. }
-            | Data::AppliedChange { operation, .. }
-            | Data::AdoptionRecord { operation, .. } => Some(*operation),
-            Data::Accounting { attempt, .. } => match attempt {
-                Some((operation, _)) => Some(*operation),
-                None => None,
-            },
-            Data::Refusal { operation, .. } => *operation,
-            Data::Plan { .. }
-            | Data::Approval { .. }
-            | Data::ApprovalRevocation { .. }
-            | Data::IdentityRevocation { .. }
-            | Data::Cancellation { .. }
-            | Data::ObservationStarted { .. }
-            | Data::Observation { .. }
-            | Data::UseTimeCheck { .. }
-            | Data::DriftOpened { .. }
-            | Data::DriftExtended { .. }
-            | Data::DriftClosed { .. }
-            | Data::Freeze { .. }
-            | Data::Unfreeze { .. }
-            | Data::EndpointChange { .. }
-            | Data::NameChange { .. }
-            | Data::RecoveryEntry { .. }
-            | Data::ScopeState { .. }
-            | Data::ScopeRelease { .. }
-            | Data::Decommission { .. }
-            | Data::Continuation { .. } => None,
-        }
-    }
-
-    /// Whether recording the entry after a classification makes that classification stale: a
-    /// response, an ownership transition, a reclassification.
-    pub const fn outdates_classification(&self) -> bool {
-        match self {
-            Data::Response { .. }
-            | Data::OwnershipTransition { .. }
-            | Data::Classification { .. } => true,
-            Data::Plan { .. }
-            | Data::Approval { .. }
-            | Data::ApprovalRevocation { .. }
-            | Data::IdentityRevocation { .. }
-            | Data::Cancellation { .. }
-            | Data::ObservationStarted { .. }
-            | Data::Observation { .. }
-            | Data::UseTimeCheck { .. }
-            | Data::Commitment { .. }
-            | Data::Refusal { .. }
-            | Data::Attempt { .. }
-            | Data::Accounting { .. }
-            | Data::OperationState { .. }
-            | Data::AppliedChange { .. }
-            | Data::DriftOpened { .. }
-            | Data::DriftExtended { .. }
-            | Data::DriftClosed { .. }
-            | Data::Freeze { .. }
-            | Data::Unfreeze { .. }
-            | Data::AdoptionRecord { .. }
-            | Data::EndpointChange { .. }
-            | Data::NameChange { .. }
-            | Data::RecoveryEntry { .. }
-            | Data::ScopeState { .. }
-            | Data::ScopeRelease { .. }
-            | Data::Decommission { .. }
-            | Data::Continuation { .. } => false,
-        }
-    }
+    };
 }
 
 #[cfg(test)]

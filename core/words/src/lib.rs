@@ -7,7 +7,9 @@ pub mod name;
 mod preflight;
 pub mod rules;
 pub mod talos;
+mod timeline;
 mod words;
 
 pub use preflight::{PreflightCause, PreflightCheck};
+pub use timeline::{EventKind, JobEventKind, TimelineKind};
 pub use words::*;

@@ -4,8 +4,8 @@ use bronzeward_core::node_observation::Observation;
 use bronzeward_core::operation::attempt::{Attempt, ResponseClass};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::NewAccounting;
-use bronzeward_words::Purpose;
 use bronzeward_words::id::{MachineId, ObservationId};
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -80,7 +80,8 @@ fn stopped_at(case: &Case<'_>, attempt: &Attempt) -> Option<DbTime> {
     let after = (of, attempt.revision.0 + 1)..=(of, i64::MAX);
     let mut entries = case.tables.execution.timelines.range(SEEN, after);
     let moved = entries.find(|(_, entry)| {
-        entry.kind == "ownership-transition" && entry.operation == Some(attempt.operation)
+        entry.kind == TimelineKind::OwnershipTransition
+            && entry.operation == Some(attempt.operation)
     });
     let moved = moved.map(|(_, entry)| entry.at);
     said.into_iter().chain(moved).min()

@@ -7,6 +7,7 @@ use bronzeward_core::operation::attempt::Attempt;
 use bronzeward_core::plan::Binding;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::EntryRow;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{EpochId, MachineId, OperationId, PlanId};
 
 use crate::change::{Change, Changed};
@@ -74,7 +75,12 @@ impl Case<'_> {
     }
 
     /// Whether this commit appends such an entry to the machine's timeline.
-    pub fn appends(&self, of: MachineId, kind: &str, is: impl Fn(&EntryRow) -> bool) -> bool {
+    pub fn appends(
+        &self,
+        of: MachineId,
+        kind: TimelineKind,
+        is: impl Fn(&EntryRow) -> bool,
+    ) -> bool {
         self.changes.iter().any(|change| match change {
             Change::Entry(machine, changed) => {
                 let entry = changed.after.as_ref().filter(|_| *machine == of);

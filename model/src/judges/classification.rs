@@ -11,7 +11,7 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::EntryRow;
 use bronzeward_engine::rows::OperationRow;
-use bronzeward_words::Purpose;
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, dispatch, violation};
@@ -21,7 +21,7 @@ pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
         if let Change::Entry(_, changed) = change
             && let Some(entry) = &changed.after
-            && entry.kind == "ownership-transition"
+            && entry.kind == TimelineKind::OwnershipTransition
         {
             transition(entry)?;
         }
@@ -148,7 +148,7 @@ impl End<'_> {
         if self.case.is_act() {
             return Ok(());
         }
-        let at = self.decided_at("operation-state");
+        let at = self.decided_at(TimelineKind::OperationState);
         match dispatch::authorised(self.case, self.binding, self.row.id, at) {
             Err(_) => Ok(()),
             Ok(()) => violation(
@@ -159,7 +159,7 @@ impl End<'_> {
     }
 
     /// When this commit decided, by its entry.
-    fn decided_at(&self, kind: &str) -> DbTime {
+    fn decided_at(&self, kind: TimelineKind) -> DbTime {
         let entries = self.case.changes.iter().filter_map(|change| match change {
             Change::Entry(_, changed) => changed.after.as_ref(),
             _ => None,
@@ -208,7 +208,7 @@ impl End<'_> {
         if !as_it_was {
             return violation(SAFE, said("the node is not as it was"));
         }
-        let at = self.decided_at("classification");
+        let at = self.decided_at(TimelineKind::Classification);
         dispatch::authorised(self.case, self.binding, self.row.id, at)?;
         dispatch::gate(self.case, self.binding)
     }

@@ -8,8 +8,8 @@ use bronzeward_core::plan::Terms;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::rows::OperationRow;
-use bronzeward_words::Purpose;
 use bronzeward_words::id::{ApprovalId, OperationId, PlanId};
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -83,7 +83,7 @@ fn after_failures(case: &Case<'_>, binding: &Binding, row: &OperationRow) -> Ver
         .range(SEEN, (machine, 0)..=(machine, i64::MAX));
     let ended = entries
         .filter(|(_, entry)| {
-            entry.operation == Some(latest.row.id) && entry.kind == "operation-state"
+            entry.operation == Some(latest.row.id) && entry.kind == TimelineKind::OperationState
         })
         .map(|(_, entry)| entry.at)
         .max();

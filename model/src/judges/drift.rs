@@ -11,9 +11,9 @@ use bronzeward_core::plan::Terms;
 use bronzeward_core::problem::Member;
 use bronzeward_engine::ports::store::EntryRow;
 use bronzeward_engine::rows::AppliedRow;
-use bronzeward_words::Purpose;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{MachineId, ObservationId};
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -221,21 +221,21 @@ fn held(case: &Case<'_>, seen: &Observation) -> bool {
     });
     let timeline = &case.tables.execution.timelines;
     let mut since = timeline.range(SEEN, (machine, seen.started.basis.0)..=(machine, i64::MAX));
-    holder || since.any(|(_, entry)| entry.kind == "commitment")
+    holder || since.any(|(_, entry)| entry.kind == TimelineKind::Commitment)
 }
 
 /// Whether an operation of the machine did anything since the reading began.
 fn moved(case: &Case<'_>, seen: &Observation) -> bool {
-    const MOVES: [&str; 4] = [
-        "attempt",
-        "response",
-        "ownership-transition",
-        "operation-state",
+    const MOVES: [TimelineKind; 4] = [
+        TimelineKind::Attempt,
+        TimelineKind::Response,
+        TimelineKind::OwnershipTransition,
+        TimelineKind::OperationState,
     ];
     let machine = seen.started.machine;
     let timeline = &case.tables.execution.timelines;
     let mut since = timeline.range(SEEN, (machine, seen.started.basis.0)..=(machine, i64::MAX));
-    since.any(|(_, entry)| MOVES.contains(&entry.kind.as_str()))
+    since.any(|(_, entry)| entry.kind.is_one_of(&MOVES))
 }
 
 /// A reading that was taken for drift, or after a restore, leaves no record open where it
@@ -265,7 +265,7 @@ fn text<'a>(entry: &'a EntryRow, name: &str) -> Option<&'a str> {
 /// The reading that fails an operation is one that was taken for drift too: the operation holds
 /// the scope no more.
 fn failed(case: &Case<'_>, entry: &EntryRow) -> Verdict {
-    if entry.kind != "operation-state" || text(entry, "to") != Some("failed") {
+    if entry.kind != TimelineKind::OperationState || text(entry, "to") != Some("failed") {
         return Ok(());
     }
     let seen = text(entry, "observation").and_then(|id| ObservationId::parse(id).ok());
@@ -281,7 +281,7 @@ fn refused(case: &Case<'_>, machine: MachineId, entry: &EntryRow) -> Verdict {
     };
     let binding = case.binding(plan).filter(|binding| {
         let applies = matches!(binding.terms, Terms::ApplyConfig(_));
-        entry.kind == "refusal" && entry.operation.is_none() && applies
+        entry.kind == TimelineKind::Refusal && entry.operation.is_none() && applies
     });
     let Some(binding) = binding else {
         return Ok(());

@@ -6,6 +6,7 @@ use bronzeward_core::operation::preflight::ArtifactCheck;
 use bronzeward_core::plan::Binding;
 use bronzeward_engine::ports::store::EntryRow;
 use bronzeward_engine::rows::OperationRow;
+use bronzeward_words::TimelineKind;
 
 use super::case::{Case, SEEN};
 use super::{Verdict, dispatch, timeline, violation};
@@ -16,7 +17,7 @@ pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
         if let Change::Entry(_, changed) = change
             && let Some(entry) = &changed.after
-            && entry.kind == "refusal"
+            && entry.kind == TimelineKind::Refusal
         {
             refused(case, entry)?;
         }
@@ -94,7 +95,11 @@ fn gathered(case: &Case<'_>, binding: &Binding, row: &AttemptRow) -> Verdict {
 }
 
 /// What makes a classification stale.
-const SINCE: [&str; 3] = ["response", "ownership-transition", "classification"];
+const SINCE: [TimelineKind; 3] = [
+    TimelineKind::Response,
+    TimelineKind::OwnershipTransition,
+    TimelineKind::Classification,
+];
 
 /// An unresolved operation sends only what its owner classified as safe, and nothing came
 /// after the classification.
@@ -135,6 +140,5 @@ fn since(case: &Case<'_>, row: &OperationRow, after: i64, before: i64) -> bool {
     };
     let timeline = &case.tables.execution.timelines;
     let mut between = timeline.range(SEEN, (machine, after + 1)..(machine, before));
-    between
-        .any(|(_, entry)| entry.operation == Some(row.id) && SINCE.contains(&entry.kind.as_str()))
+    between.any(|(_, entry)| entry.operation == Some(row.id) && entry.kind.is_one_of(&SINCE))
 }

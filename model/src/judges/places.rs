@@ -4,6 +4,7 @@
 //! Asked last: whatever else is wrong with a record says more.
 
 use bronzeward_core::revision::TimelineRevision;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::MachineId;
 
 use super::case::Case;
@@ -15,13 +16,23 @@ pub fn look(case: &Case<'_>) -> Verdict {
         match change {
             Change::Approval(changed) => {
                 if let Some(after) = &changed.after {
-                    placed(case, after.machine, after.approval.revision, "approval")?;
+                    placed(
+                        case,
+                        after.machine,
+                        after.approval.revision,
+                        TimelineKind::Approval,
+                    )?;
                 }
             }
             Change::Attempt(changed) => {
                 if let Some(after) = &changed.after {
                     let attempt = &after.attempt;
-                    placed(case, attempt.machine, attempt.revision, "attempt")?;
+                    placed(
+                        case,
+                        attempt.machine,
+                        attempt.revision,
+                        TimelineKind::Attempt,
+                    )?;
                 }
             }
             _ => {}
@@ -31,7 +42,12 @@ pub fn look(case: &Case<'_>) -> Verdict {
 }
 
 /// A record's revision is that of its own entry.
-fn placed(case: &Case<'_>, machine: MachineId, at: TimelineRevision, kind: &str) -> Verdict {
+fn placed(
+    case: &Case<'_>,
+    machine: MachineId,
+    at: TimelineRevision,
+    kind: TimelineKind,
+) -> Verdict {
     match case.appends(machine, kind, |entry| entry.number == at.0) {
         true => Ok(()),
         false => violation(

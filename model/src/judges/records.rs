@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use bronzeward_core::plan::Terms;
 use bronzeward_engine::rows::PlanStateRow;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::MachineId;
 
 use super::case::{Case, SEEN};
@@ -150,7 +151,9 @@ fn revoked(case: &Case<'_>, changed: &Changed<PlanStateRow>) -> Verdict {
             .timelines
             .range(SEEN, (machine, 0)..=(machine, i64::MAX));
         matches!(binding.terms, Terms::Adopt { .. })
-            && entries.any(|(_, entry)| entry.kind == "refusal" && entry.plan == Some(after.plan))
+            && entries.any(|(_, entry)| {
+                entry.kind == TimelineKind::Refusal && entry.plan == Some(after.plan)
+            })
     });
     let gone = gone || refused;
     match gone {

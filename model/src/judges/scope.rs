@@ -8,8 +8,8 @@ use bronzeward_core::node_observation::{NodeIdentity, Observation};
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::Span;
 use bronzeward_engine::rows::MachineRow;
-use bronzeward_words::Purpose;
 use bronzeward_words::id::{ActId, MachineId};
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -220,7 +220,8 @@ fn marked(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     }
     let timeline = &execution.timelines;
     let mut since = timeline.range(SEEN, (of, basis + 1)..=(of, i64::MAX));
-    if since.any(|(_, entry)| matches!(entry.kind.as_str(), "commitment" | "operation-state")) {
+    let moves = [TimelineKind::Commitment, TimelineKind::OperationState];
+    if since.any(|(_, entry)| entry.kind.is_one_of(&moves)) {
         return violation(WORDS, said("an operation moved since"));
     }
     let others = execution.observations.values(SEEN);

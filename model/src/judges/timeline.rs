@@ -7,6 +7,7 @@ use bronzeward_core::problem::Member;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::ports::store::{ActRow, EntryRow};
 use bronzeward_engine::rows::MachineRow;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{MachineId, PrincipalId};
 
 use super::case::{Case, SEEN, changes_hands};
@@ -32,7 +33,12 @@ pub fn look(case: &Case<'_>) -> Verdict {
 }
 
 /// That this commit appends such an entry to the machine's timeline.
-fn told(case: &Case<'_>, of: MachineId, kind: &str, is: impl Fn(&EntryRow) -> bool) -> Verdict {
+fn told(
+    case: &Case<'_>,
+    of: MachineId,
+    kind: TimelineKind,
+    is: impl Fn(&EntryRow) -> bool,
+) -> Verdict {
     match case.appends(of, kind, is) {
         true => Ok(()),
         false => violation(
@@ -63,27 +69,33 @@ fn recorded(case: &Case<'_>, change: &Change) -> Verdict {
             let Some(plan) = changed.after.as_ref().map(|record| &record.binding) else {
                 return Ok(());
             };
-            told(case, plan.machine, "plan", |entry| {
+            told(case, plan.machine, TimelineKind::Plan, |entry| {
                 entry.number == plan.timeline_revision.0 && entry.plan == Some(plan.id)
             })
         }
         Change::Observation(changed) => match &changed.after {
-            Some(seen) => told(case, seen.started.machine, "observation", |entry| {
-                entry.number == seen.revision.0
-            }),
+            Some(seen) => told(
+                case,
+                seen.started.machine,
+                TimelineKind::Observation,
+                |entry| entry.number == seen.revision.0,
+            ),
             None => Ok(()),
         },
         Change::Response(changed) => match &changed.after {
-            Some(answer) => told(case, answer.machine, "response", |entry| {
+            Some(answer) => told(case, answer.machine, TimelineKind::Response, |entry| {
                 let own = entry.operation == Some(answer.operation);
                 own && entry.number == answer.response.revision.0
             }),
             None => Ok(()),
         },
         Change::Accounting(changed) => match &changed.after {
-            Some(accounting) => told(case, accounting.machine, "accounting", |entry| {
-                entry.number == accounting.revision.0 && entry.operation.is_some()
-            }),
+            Some(accounting) => told(
+                case,
+                accounting.machine,
+                TimelineKind::Accounting,
+                |entry| entry.number == accounting.revision.0 && entry.operation.is_some(),
+            ),
             None => Ok(()),
         },
         Change::MachineState(machine, changed) => {
@@ -93,7 +105,7 @@ fn recorded(case: &Case<'_>, change: &Change) -> Verdict {
             };
             let (before, after) = (applied(&changed.before), applied(&changed.after));
             match after.filter(|_| before != after) {
-                Some(after) => told(case, *machine, "applied-change", |entry| {
+                Some(after) => told(case, *machine, TimelineKind::AppliedChange, |entry| {
                     entry.operation == Some(after.operation)
                 }),
                 None => Ok(()),
@@ -118,24 +130,26 @@ fn operation(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     let own = |entry: &EntryRow| entry.operation == Some(after.id);
     if before.is_none() {
         let kind = match after.kind.as_str() {
-            "adopt" => "adoption-record",
-            _ => "commitment",
+            "adopt" => TimelineKind::AdoptionRecord,
+            _ => TimelineKind::Commitment,
         };
         told(case, of, kind, own)?;
     }
     if moved {
-        told(case, of, "operation-state", own)?;
+        told(case, of, TimelineKind::OperationState, own)?;
     }
     if changes_hands(changed) {
-        told(case, of, "ownership-transition", own)?;
+        told(case, of, TimelineKind::OwnershipTransition, own)?;
     }
     match (
         before.and_then(|before| before.classified),
         after.classified,
     ) {
-        (was, Some(is)) if was != Some(is) => told(case, of, "classification", |entry| {
-            own(entry) && entry.number == is.0.0
-        }),
+        (was, Some(is)) if was != Some(is) => {
+            told(case, of, TimelineKind::Classification, |entry| {
+                own(entry) && entry.number == is.0.0
+            })
+        }
         _ => Ok(()),
     }
 }
@@ -144,7 +158,7 @@ fn operation(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
 fn job_ended(case: &Case<'_>, job: bronzeward_words::id::OperationId, state: &str) -> Verdict {
     let events = &case.tables.execution.events;
     let last = events.range(SEEN, (job, 0)..=(job, i64::MAX)).next_back();
-    match last.is_some_and(|(_, event)| event.kind == state) {
+    match last.is_some_and(|(_, event)| event.kind.as_str() == state) {
         true => Ok(()),
         false => violation("a job's end is its last event", format!("{job} {state}")),
     }
@@ -158,27 +172,29 @@ fn machine(case: &Case<'_>, changed: &Changed<MachineRow>) -> Verdict {
     let of = after.id;
     let any = |_: &EntryRow| true;
     if before.endpoint != after.endpoint {
-        told(case, of, "endpoint-change", any)?;
+        told(case, of, TimelineKind::EndpointChange, any)?;
     }
     if before.name != after.name {
-        told(case, of, "name-change", any)?;
+        told(case, of, TimelineKind::NameChange, any)?;
     }
     match (before.frozen, after.frozen) {
-        (false, true) => told(case, of, "freeze", any)?,
-        (true, false) => told(case, of, "unfreeze", any)?,
+        (false, true) => told(case, of, TimelineKind::Freeze, any)?,
+        (true, false) => told(case, of, TimelineKind::Unfreeze, any)?,
         _ => {}
     }
     if before.scope == after.scope {
         return Ok(());
     }
-    told(case, of, "scope-state", any)?;
+    told(case, of, TimelineKind::ScopeState, any)?;
     match (before.scope, after.scope) {
         (ScopeState::PreRestoreUnaccounted, ScopeState::Blocked | ScopeState::Unresolved) => {
-            told(case, of, "accounting", |entry| entry.operation.is_none())
+            told(case, of, TimelineKind::Accounting, |entry| {
+                entry.operation.is_none()
+            })
         }
-        (_, ScopeState::PreRestoreUnaccounted) => told(case, of, "recovery-entry", any),
-        (_, ScopeState::Released { .. }) => told(case, of, "scope-release", any),
-        (_, ScopeState::Retired) => told(case, of, "decommission", any),
+        (_, ScopeState::PreRestoreUnaccounted) => told(case, of, TimelineKind::RecoveryEntry, any),
+        (_, ScopeState::Released { .. }) => told(case, of, TimelineKind::ScopeRelease, any),
+        (_, ScopeState::Retired) => told(case, of, TimelineKind::Decommission, any),
         _ => Ok(()),
     }
 }
@@ -189,15 +205,17 @@ fn drift(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
     };
     let (of, opened) = (after.drift.machine, after.drift.revision.0);
     if changed.before.is_none() {
-        told(case, of, "drift-opened", |entry| entry.number == opened)?;
+        told(case, of, TimelineKind::DriftOpened, |entry| {
+            entry.number == opened
+        })?;
     }
     let before = changed.before.as_ref();
     let was_open = before.is_none_or(|before| before.closed.is_none());
     match after.closed.filter(|_| was_open) {
-        Some(closed) => told(case, of, "drift-closed", |entry| {
+        Some(closed) => told(case, of, TimelineKind::DriftClosed, |entry| {
             entry.number == closed.revision.0
         }),
-        None if before.is_some() => told(case, of, "drift-extended", |_| true),
+        None if before.is_some() => told(case, of, TimelineKind::DriftExtended, |_| true),
         None => Ok(()),
     }
 }
@@ -205,8 +223,8 @@ fn drift(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
 /// What takes authority back is read from the timelines alone.
 fn acted(case: &Case<'_>, act: &ActRow) -> Verdict {
     let kind = match act.action.as_str() {
-        "approval-revoked" => "approval-revocation",
-        "plan-cancelled" => "cancellation",
+        "approval-revoked" => TimelineKind::ApprovalRevocation,
+        "plan-cancelled" => TimelineKind::Cancellation,
         "identity-revoked" => return identity_revoked(case, act),
         _ => return Ok(()),
     };
@@ -244,9 +262,12 @@ fn identity_revoked(case: &Case<'_>, act: &ActRow) -> Verdict {
             _ => false,
         };
         if approval.approver.principal == identity && live {
-            told(case, record.machine, "identity-revocation", |entry| {
-                entry.act == Some(act.id)
-            })?;
+            told(
+                case,
+                record.machine,
+                TimelineKind::IdentityRevocation,
+                |entry| entry.act == Some(act.id),
+            )?;
         }
     }
     Ok(())

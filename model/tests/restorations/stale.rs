@@ -22,7 +22,7 @@ use bronzeward_model::server::{LEASE, Server};
 use bronzeward_model::witness::{ADMIN, APPROVER, AUTHOR, PUBLISHER, Stage, Step, Subject};
 use bronzeward_words::id::{EpochId, OperationId, PlanId, kind};
 use bronzeward_words::rules::Rule;
-use bronzeward_words::{PreflightCause, Staging};
+use bronzeward_words::{PreflightCause, Staging, TimelineKind};
 
 use super::{OWNS, holds, lost, said, violates};
 
@@ -98,7 +98,7 @@ fn refusals(stage: &Stage, by: &Server, plan: PlanId) -> Vec<String> {
         let entries = tables.execution.timelines.values(Eye::COMMITTED);
         let ours = entries.filter(|entry| {
             let controller = entry.controller.as_ref();
-            entry.kind == "refusal"
+            entry.kind == TimelineKind::Refusal
                 && entry.plan == Some(plan)
                 && controller.is_some_and(|one| one.owner == owner)
         });

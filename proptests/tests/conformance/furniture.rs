@@ -26,7 +26,6 @@ use bronzeward_engine::ports::store::{
     NewJob, NewMachine, NewProfile, NewWork, Seed, StoreError, StoreTx,
 };
 use bronzeward_engine::rows::PlanStateRow;
-use bronzeward_words::Platform;
 use bronzeward_words::Purpose;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::digest::ConfigDigest;
@@ -38,6 +37,7 @@ use bronzeward_words::id::{
 };
 use bronzeward_words::name::Name;
 use bronzeward_words::{CallerKind, Role};
+use bronzeward_words::{EventKind, Platform};
 use bronzeward_words::{HeadKind, IngestionSource};
 use bronzeward_words::{IngestionKind, Review, Staging};
 
@@ -328,7 +328,7 @@ pub fn record(act: u8) -> IdempotencyRecord {
 
 pub fn entry(kind: &'static str, act: Option<u8>) -> NewEntry {
     NewEntry {
-        kind,
+        kind: EventKind::parse(kind).unwrap(),
         operation: None,
         plan: None,
         actor: Some(actor(1).into()),

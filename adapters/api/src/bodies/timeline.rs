@@ -7,45 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::By;
 use crate::value::Timestamp;
-use bronzeward_words::{PreflightCause, PreflightCheck};
-
-/// The kind of a machine timeline entry.
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
-)]
-#[serde(rename_all = "kebab-case")]
-pub enum EntryKind {
-    Plan,
-    Approval,
-    ApprovalRevocation,
-    IdentityRevocation,
-    Cancellation,
-    ObservationStarted,
-    Observation,
-    UseTimeCheck,
-    Commitment,
-    Refusal,
-    Attempt,
-    Response,
-    OwnershipTransition,
-    Accounting,
-    Classification,
-    OperationState,
-    AppliedChange,
-    DriftOpened,
-    DriftExtended,
-    DriftClosed,
-    Freeze,
-    Unfreeze,
-    AdoptionRecord,
-    EndpointChange,
-    NameChange,
-    RecoveryEntry,
-    ScopeState,
-    ScopeRelease,
-    Continuation,
-    Decommission,
-}
+use bronzeward_words::{EventKind, PreflightCause, PreflightCheck, TimelineKind};
 
 /// A check that failed before a plan was carried out, and why. A `refusal` entry lists them as
 /// `failed`.
@@ -60,7 +22,7 @@ pub struct FailedCheck {
 pub struct TimelineEntry {
     pub revision: u64,
     #[serde(rename = "type")]
-    pub kind: EntryKind,
+    pub kind: TimelineKind,
     pub at: Timestamp,
     pub by: By,
     pub data: Map<String, Value>,
@@ -75,30 +37,6 @@ pub struct TimelinePage {
     pub next: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tail: Option<String>,
-}
-
-/// The type of an operation's event: one of a publication or an ingestion, or the kind of a
-/// timeline entry.
-#[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
-)]
-#[serde(rename_all = "kebab-case")]
-pub enum EventKind {
-    Queued,
-    Claimed,
-    Started,
-    TalosAccess,
-    Staged,
-    TakenOver,
-    ResumeFailed,
-    Paused,
-    Marked,
-    MarkRefused,
-    Continued,
-    Succeeded,
-    Failed,
-    #[serde(untagged)]
-    Entry(EntryKind),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

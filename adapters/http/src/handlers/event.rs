@@ -34,7 +34,7 @@ const BATCH: u16 = 500;
 fn event(row: &EntryRow, epoch: EpochId) -> Result<Event, Refused> {
     Ok(Event {
         id: format!("{epoch}:{}", row.number),
-        kind: wire::word(&row.kind)?,
+        kind: row.kind,
         at: wire::time(row.at),
         data: wire::object(&row.data)?,
     })
@@ -195,7 +195,10 @@ impl<W: World> Follows<W> {
         for row in &events.items {
             let event = event(row, self.epoch)?;
             let text = serde_json::to_string(&event).unwrap_or_default();
-            let sent = Sent::default().id(event.id).event(&row.kind).data(text);
+            let sent = Sent::default()
+                .id(event.id)
+                .event(row.kind.as_str())
+                .data(text);
             self.ready.push_back(sent);
             self.after = Some(row.number);
         }

@@ -18,6 +18,7 @@ use bronzeward_engine::ports::store::{
 use bronzeward_engine::request::{Refused, Rendered};
 use bronzeward_engine::rows::MachineRow;
 use bronzeward_engine::world::World;
+use bronzeward_words::EventKind;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{MachineId, ReleaseId};
 use bronzeward_words::name::MachineName;
@@ -290,7 +291,12 @@ pub async fn timeline<W: World>(
 pub(super) fn entry(row: &EntryRow) -> Result<TimelineEntry, Refused> {
     Ok(TimelineEntry {
         revision: wire::count(row.number),
-        kind: wire::word(&row.kind)?,
+        kind: match row.kind {
+            EventKind::Entry(kind) => kind,
+            EventKind::Job(_) => {
+                return Err(Problem::internal("A job's event in a timeline.").into());
+            }
+        },
         at: wire::time(row.at),
         by: wire::by(row)?,
         data: wire::object(&row.data)?,

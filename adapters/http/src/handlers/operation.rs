@@ -15,6 +15,7 @@ use bronzeward_engine::ports::store::{
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_engine::world::World;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{Id, OperationId};
 
 use super::wire;
@@ -81,7 +82,7 @@ fn outcome(entry: &EntryRow) -> Result<OperationResult, Refused> {
     let release = named("release")
         .and_then(|text| Id::parse(text).ok())
         .ok_or_else(missing)?;
-    if entry.kind == "applied-change" {
+    if entry.kind == TimelineKind::AppliedChange {
         return Ok(OperationResult {
             release: Some(release),
             ..OperationResult::default()

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use bronzeward_core::operation::attempt::Attempt;
+use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::OperationExtras;
 use bronzeward_words::id::OperationId;
 use diesel::prelude::*;
@@ -12,9 +13,6 @@ use crate::convert::{Out, id};
 use crate::schema::{accounting, attempt, response, timeline_event, use_time_check};
 use crate::store::{Access, PgRows};
 use crate::timeline::Entry;
-
-/// The entries that say what an operation completed with.
-const OUTCOMES: [&str; 2] = ["adoption-record", "applied-change"];
 
 impl<M: Access> PgRows<M> {
     /// The attempts of these operations, each operation's in their order.
@@ -64,7 +62,7 @@ impl<M: Access> PgRows<M> {
             found.entry(id(&of)?).or_default().last_entry = number;
         }
         let outcomes = entries
-            .filter(dsl::kind.eq_any(OUTCOMES))
+            .filter(dsl::kind.eq_any(EntryMark::Completes.words()))
             .order(dsl::number)
             .select((dsl::operation_id.assume_not_null(), Entry::as_select()));
         let outcomes: Vec<(String, Entry)> = self.load(outcomes).await?;

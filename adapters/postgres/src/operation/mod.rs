@@ -13,9 +13,11 @@ use bronzeward_core::node_observation::AccessVersion;
 use bronzeward_core::operation::attempt::{Accounting, Attempt, Response, ResponseClass};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
+use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::node::NodeCode;
 use bronzeward_engine::ports::store::{AccountedRow, Marks, OperationExtras, OperationReads};
 use bronzeward_engine::rows::OperationRow;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ClusterId, MachineId, OperationId};
 use diesel::prelude::*;
@@ -148,29 +150,12 @@ fn whole((of, check, answered, accounted): Joined) -> Out<Attempt> {
     })
 }
 
-/// The entries that put an operation in a state.
-const MOVES: [&str; 5] = [
-    "commitment",
-    "attempt",
-    "response",
-    "ownership-transition",
-    "operation-state",
-];
-
-/// The entries after which a classification no longer holds, so that no retry may rest on
-/// it.
-const OUTDATE: [&str; 3] = ["response", "ownership-transition", "classification"];
-
 impl<M: Access> PgRows<M> {
-    async fn latest_entry(
-        &mut self,
-        of: OperationId,
-        kinds: &'static [&'static str],
-    ) -> Out<TimelineRevision> {
+    async fn latest_entry(&mut self, of: OperationId, mark: EntryMark) -> Out<TimelineRevision> {
         use timeline_event::dsl;
         let query = dsl::timeline_event
             .filter(dsl::operation_id.eq(of.to_string()))
-            .filter(dsl::kind.eq_any(kinds))
+            .filter(dsl::kind.eq_any(mark.words()))
             .select(diesel::dsl::max(dsl::number));
         let found: Option<i64> = self.one(query).await?;
         Ok(TimelineRevision(found.unwrap_or(0)))
@@ -191,8 +176,8 @@ impl<M: Access> OperationReads for PgRows<M> {
 
     async fn operation_marks(&mut self, of: OperationId) -> Out<Marks> {
         Ok(Marks {
-            since: self.latest_entry(of, &MOVES).await?,
-            outdating: self.latest_entry(of, &OUTDATE).await?,
+            since: self.latest_entry(of, EntryMark::Moves).await?,
+            outdating: self.latest_entry(of, EntryMark::Outdates).await?,
         })
     }
 
@@ -228,7 +213,7 @@ impl<M: Access> OperationReads for PgRows<M> {
         // One that holds nothing any more ended by an entry since, or ended before.
         let moved = dsl::timeline_event
             .filter(dsl::machine_id.eq(of.to_string()))
-            .filter(dsl::kind.eq_any(MOVES))
+            .filter(dsl::kind.eq_any(EntryMark::Moves.words()))
             .filter(dsl::number.ge(since.0));
         let query = diesel::select(diesel::dsl::exists(held).or(diesel::dsl::exists(moved)));
         self.one(query).await
@@ -292,7 +277,7 @@ impl<M: Access> OperationReads for PgRows<M> {
         use timeline_event::dsl;
         let query = dsl::timeline_event
             .filter(dsl::operation_id.eq(of.to_string()))
-            .filter(dsl::kind.eq("ownership-transition"))
+            .filter(dsl::kind.eq(TimelineKind::OwnershipTransition.as_str()))
             .filter(dsl::number.gt(after.0))
             .order(dsl::number)
             .limit(1)

@@ -11,7 +11,7 @@ use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, OperationId};
 use bronzeward_words::rules::{Rule, Rules};
-use bronzeward_words::{IngestionKind, IngestionState, Review, Staging};
+use bronzeward_words::{EventKind, IngestionKind, IngestionState, Review, Staging};
 
 use crate::ports::store::{Condition, Guard, JobEnd, NewEntry, StoreError, StoreTx, Written};
 use crate::rows::{ClaimRow, DraftRow, DraftStateRow};
@@ -86,7 +86,7 @@ pub(crate) fn event(
         By::Controller(controller) => (None, Some(controller)),
     };
     NewEntry {
-        kind: event.kind(),
+        kind: EventKind::Job(event.kind()),
         operation: None,
         plan: None,
         actor,

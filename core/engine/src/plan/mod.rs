@@ -179,7 +179,7 @@ impl<W: World> Planner<'_, W> {
                 rows.insert_plan(&binding, base, &evidence, act.id).await?;
                 let data = Data::Plan {
                     plan: id,
-                    operation: binding.terms.kind().as_str(),
+                    operation: binding.terms.kind(),
                     release: binding.release,
                 };
                 let entry = acting.entry(&data).about(id);

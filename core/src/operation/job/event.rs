@@ -2,6 +2,7 @@
 
 use crate::fence::Generation;
 use crate::problem::{Member, Problem, ProblemCode};
+use bronzeward_words::JobEventKind;
 use bronzeward_words::id::{ImportBaseRevisionId, ReleaseId};
 
 /// An event of a job; its members are the wire's `data`.
@@ -51,21 +52,21 @@ pub enum Event {
 }
 
 impl Event {
-    pub const fn kind(&self) -> &'static str {
+    pub const fn kind(&self) -> JobEventKind {
         match self {
-            Event::Queued => "queued",
-            Event::Claimed { .. } => "claimed",
-            Event::Started => "started",
-            Event::Staged => "staged",
-            Event::TakenOver { .. } => "taken-over",
-            Event::ResumeFailed { .. } => "resume-failed",
-            Event::Paused { .. } => "paused",
-            Event::Marked { .. } => "marked",
-            Event::MarkRefused { .. } => "mark-refused",
-            Event::Continued { .. } => "continued",
-            Event::TalosAccess { .. } => "talos-access",
-            Event::Published { .. } | Event::Ingested { .. } => "succeeded",
-            Event::Failed { .. } => "failed",
+            Event::Queued => JobEventKind::Queued,
+            Event::Claimed { .. } => JobEventKind::Claimed,
+            Event::Started => JobEventKind::Started,
+            Event::Staged => JobEventKind::Staged,
+            Event::TakenOver { .. } => JobEventKind::TakenOver,
+            Event::ResumeFailed { .. } => JobEventKind::ResumeFailed,
+            Event::Paused { .. } => JobEventKind::Paused,
+            Event::Marked { .. } => JobEventKind::Marked,
+            Event::MarkRefused { .. } => JobEventKind::MarkRefused,
+            Event::Continued { .. } => JobEventKind::Continued,
+            Event::TalosAccess { .. } => JobEventKind::TalosAccess,
+            Event::Published { .. } | Event::Ingested { .. } => JobEventKind::Succeeded,
+            Event::Failed { .. } => JobEventKind::Failed,
         }
     }
 

@@ -4,13 +4,25 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::Data;
-use crate::node_observation::{AccessVersion, Read};
+use super::Outcome;
+use crate::drift::Resolution;
+use crate::fence::Generation;
+use crate::machine::Endpoint;
+use crate::node_observation::{AccessVersion, Read, Unread};
+use crate::operation::OperationState;
+use crate::operation::attempt::ResponseClass;
+use crate::operation::preflight::ArtifactCheck;
+use crate::principal::Signed;
 use crate::problem::Member;
-use crate::recovery::scope::Missing;
-use crate::revision::TimelineRevision;
+use crate::recovery::scope::{Missing, ScopeState};
+use crate::revision::{BaselineRevision, TimelineRevision};
+use crate::time::DbTime;
 use bronzeward_machineconfig::text::path::ShownPath;
-use bronzeward_words::{PreflightCause, PreflightCheck, SelfApprovalReason};
+use bronzeward_words::id::{AttemptId, Id, Kind, OperationId};
+use bronzeward_words::name::MachineName;
+use bronzeward_words::{
+    AppliedSource, PlanKind, PreflightCause, PreflightCheck, Purpose, SelfApprovalReason,
+};
 
 /// What an adoption is refused with for good, and what to do.
 const ANOTHER_CONFIGURATION: &str = "The machine runs another configuration than the imported \
@@ -22,25 +34,132 @@ fn name(value: impl fmt::Display) -> Member {
     Member::text(value)
 }
 
-fn maybe(value: Option<impl fmt::Display>) -> Member {
-    value.map_or(Member::Null, name)
+/// The members of one entry.
+#[derive(Default)]
+pub(super) struct Members(BTreeMap<String, Member>);
+
+impl Members {
+    /// Adds a member under the field's name in camel case.
+    pub(super) fn put(&mut self, field: &str, value: &impl ToMember) {
+        let mut words = field.split('_');
+        let mut key = words.next().unwrap_or_default().to_owned();
+        for word in words {
+            let mut letters = word.chars();
+            key.extend(letters.next().map(|first| first.to_ascii_uppercase()));
+            key.extend(letters);
+        }
+        self.0.insert(key, value.to_member());
+    }
 }
 
-fn revision(value: TimelineRevision) -> Member {
-    Member::Number(value.0)
+impl From<Members> for Member {
+    fn from(members: Members) -> Self {
+        Member::Object(members.0)
+    }
 }
 
-fn names<T: fmt::Display>(values: impl IntoIterator<Item = T>) -> Member {
-    Member::List(values.into_iter().map(name).collect())
+/// What an entry may hold. Digests and secrets are not among it, so an entry with one does not
+/// compile.
+pub(super) trait ToMember {
+    fn to_member(&self) -> Member;
+}
+
+macro_rules! to_member {
+    ($($($type:ty),+ => |$it:ident| $member:expr;)+) => {$($(
+        impl ToMember for $type {
+            fn to_member(&self) -> Member {
+                let $it = self;
+                $member
+            }
+        }
+    )+)+};
+}
+
+to_member! {
+    Member => |it| it.clone();
+    bool => |it| Member::Bool(*it);
+    u8 => |it| Member::Number(i64::from(*it));
+    BaselineRevision, Generation, TimelineRevision => |it| Member::Number(it.0);
+    &str, String, DbTime, Endpoint, MachineName => |it| name(it);
+    AppliedSource, ArtifactCheck, OperationState, Outcome, PlanKind, Purpose, Resolution,
+        ResponseClass, ScopeState, SelfApprovalReason, ShownPath => |it| name(it.as_str());
+    Missing => |it| it.member();
+    Read<AccessVersion> => |it| access(it);
+    BTreeMap<String, String> => |it| facts(it);
+}
+
+impl<K: Kind> ToMember for Id<K> {
+    fn to_member(&self) -> Member {
+        name(self)
+    }
+}
+
+impl<T: ToMember> ToMember for Option<T> {
+    fn to_member(&self) -> Member {
+        self.as_ref().map_or(Member::Null, T::to_member)
+    }
+}
+
+impl<T: ToMember> ToMember for Vec<T> {
+    fn to_member(&self) -> Member {
+        Member::List(self.iter().map(T::to_member).collect())
+    }
+}
+
+pub(super) fn unread(members: &mut Members, unread: &[(&str, Unread)]) {
+    let each = unread.iter().map(|(what, cause)| {
+        Member::object([("what", name(what)), ("code", name(cause.as_str()))])
+    });
+    members.put("unread", &Member::List(each.collect()));
+}
+
+pub(super) fn failed(members: &mut Members, failed: &[PreflightCause]) {
+    members.put("comparisons", &comparisons(failed));
+    members.put(
+        "failed",
+        &Member::List(failed.iter().map(failure).collect()),
+    );
+}
+
+pub(super) fn differs(members: &mut Members, paths: &Option<Vec<ShownPath>>) {
+    if let Some(paths) = paths {
+        members.put("detail", &ANOTHER_CONFIGURATION);
+        members.put("paths", paths);
+    }
+}
+
+pub(super) fn requested(members: &mut Members, requested: &Option<(Signed, String)>) {
+    let requested = requested.as_ref().map(|(by, reason)| {
+        Member::object([
+            ("principal", name(by.principal)),
+            ("role", name(by.role)),
+            ("reason", name(reason)),
+        ])
+    });
+    members.put("requested", &requested);
+}
+
+pub(super) fn accounted(members: &mut Members, attempt: &Option<(OperationId, AttemptId)>) {
+    let (operation, attempt) = attempt.unzip();
+    members.put("operation", &operation);
+    members.put("attempt", &attempt);
+    // The decision says itself that nobody observed the loss.
+    members.put("judgement", &true);
+}
+
+pub(super) fn reason_if_given(members: &mut Members, reason: &Option<String>) {
+    if let Some(reason) = reason {
+        members.put("reason", reason);
+    }
+}
+
+pub(super) fn baseline(members: &mut Members, baseline: &BaselineRevision) {
+    members.put("baseline_revision", baseline);
 }
 
 fn facts(facts: &BTreeMap<String, String>) -> Member {
-    Member::Object(
-        facts
-            .iter()
-            .map(|(key, value)| (key.clone(), Member::Text(value.clone())))
-            .collect(),
-    )
+    let each = facts.iter().map(|(key, value)| (key.clone(), name(value)));
+    Member::Object(each.collect())
 }
 
 fn access(read: &Read<AccessVersion>) -> Member {
@@ -101,376 +220,6 @@ impl Missing {
             ("talosAccess", _) => Some(Missing::TalosAccess),
             ("dependency", Member::Text(id)) => id.parse().ok().map(Missing::Dependency),
             _ => None,
-        }
-    }
-}
-
-impl Data {
-    /// The entry's members beside its type.
-    pub fn members(&self) -> Member {
-        self.of_authority()
-            .or_else(|| self.of_dispatch())
-            .or_else(|| self.of_outcome())
-            .unwrap_or_else(|| self.of_scope())
-    }
-
-    /// Plans, approvals and what undoes them.
-    fn of_authority(&self) -> Option<Member> {
-        let member = match self {
-            Data::Plan {
-                plan,
-                operation,
-                release,
-            } => Member::object([
-                ("plan", name(plan)),
-                ("operation", name(operation)),
-                ("release", name(release)),
-            ]),
-            Data::Approval {
-                approval,
-                plan,
-                self_approval,
-                unseen_overwrite,
-            } => Member::object([
-                ("approval", name(approval)),
-                ("plan", name(plan)),
-                (
-                    "selfApproval",
-                    names(
-                        self_approval
-                            .iter()
-                            .map(|it| SelfApprovalReason::as_str(*it)),
-                    ),
-                ),
-                ("unseenOverwrite", Member::Bool(*unseen_overwrite)),
-            ]),
-            Data::ApprovalRevocation {
-                approval,
-                plan,
-                reason,
-            } => Member::object([
-                ("approval", name(approval)),
-                ("plan", name(plan)),
-                ("reason", name(reason)),
-            ]),
-            Data::IdentityRevocation {
-                identity,
-                plans,
-                reason,
-            } => Member::object([
-                ("identity", name(identity)),
-                ("plans", names(plans)),
-                ("reason", name(reason)),
-            ]),
-            Data::Cancellation { plan, reason } => {
-                Member::object([("plan", name(plan)), ("reason", name(reason))])
-            }
-            _ => return None,
-        };
-        Some(member)
-    }
-
-    /// Evidence, the commitment, requests and their answers.
-    fn of_dispatch(&self) -> Option<Member> {
-        let member = match self {
-            Data::ObservationStarted {
-                observation,
-                purpose,
-                endpoint,
-                plan,
-                operation,
-            } => Member::object([
-                ("observation", name(observation)),
-                ("purpose", name(purpose.as_str())),
-                ("endpoint", name(endpoint)),
-                ("plan", maybe(*plan)),
-                ("operation", maybe(*operation)),
-            ]),
-            Data::Observation {
-                observation,
-                purpose,
-                basis,
-                access: read,
-                unread,
-            } => Member::object([
-                ("observation", name(observation)),
-                ("purpose", name(purpose.as_str())),
-                ("basis", revision(*basis)),
-                ("access", access(read)),
-                (
-                    "unread",
-                    Member::List(
-                        unread
-                            .iter()
-                            .map(|(what, cause)| {
-                                Member::object([
-                                    ("what", name(what)),
-                                    ("code", name(cause.as_str())),
-                                ])
-                            })
-                            .collect(),
-                    ),
-                ),
-            ]),
-            Data::UseTimeCheck {
-                plan,
-                access: read,
-                artifact,
-            } => Member::object([
-                ("plan", name(plan)),
-                ("access", access(read)),
-                ("artifact", name(artifact.as_str())),
-            ]),
-            Data::Commitment { plan, operation } => {
-                Member::object([("plan", name(plan)), ("operation", name(operation))])
-            }
-            Data::Refusal {
-                plan,
-                operation,
-                failed,
-                differs,
-            } => {
-                let mut members = BTreeMap::from([
-                    ("plan".to_owned(), name(plan)),
-                    ("operation".to_owned(), maybe(*operation)),
-                    ("comparisons".to_owned(), comparisons(failed)),
-                    (
-                        "failed".to_owned(),
-                        Member::List(failed.iter().map(failure).collect()),
-                    ),
-                ]);
-                if let Some(differs) = differs {
-                    let paths = names(differs.iter().map(ShownPath::as_str));
-                    members.insert("detail".to_owned(), name(ANOTHER_CONFIGURATION));
-                    members.insert("paths".to_owned(), paths);
-                }
-                Member::Object(members)
-            }
-            Data::Attempt {
-                operation,
-                attempt,
-                number,
-                route,
-                transport_deadline,
-                verification_deadline,
-            } => Member::object([
-                ("operation", name(operation)),
-                ("attempt", name(attempt)),
-                ("number", Member::Number(i64::from(*number))),
-                ("route", name(route)),
-                ("transportDeadline", name(transport_deadline)),
-                ("verificationDeadline", name(verification_deadline)),
-            ]),
-            Data::Response {
-                operation,
-                attempt,
-                class,
-                code,
-            } => Member::object([
-                ("operation", name(operation)),
-                ("attempt", name(attempt)),
-                ("class", name(class.as_str())),
-                ("code", name(code)),
-            ]),
-            _ => return None,
-        };
-        Some(member)
-    }
-
-    /// Ownership, accounting, classification and what they end in.
-    fn of_outcome(&self) -> Option<Member> {
-        let member = match self {
-            Data::OwnershipTransition {
-                operation,
-                from,
-                to,
-                epoch,
-                requested,
-            } => {
-                let requested = match requested {
-                    Some((by, reason)) => Member::object([
-                        ("principal", name(by.principal)),
-                        ("role", name(by.role)),
-                        ("reason", name(reason)),
-                    ]),
-                    None => Member::Null,
-                };
-                Member::object([
-                    ("operation", name(operation)),
-                    ("from", Member::Number(from.0)),
-                    ("to", Member::Number(to.0)),
-                    ("epoch", name(epoch)),
-                    ("requested", requested),
-                ])
-            }
-            Data::Accounting {
-                attempt,
-                start,
-                end,
-                facts: given,
-            } => Member::object([
-                ("operation", maybe(attempt.map(|(operation, _)| operation))),
-                ("attempt", maybe(attempt.map(|(_, attempt)| attempt))),
-                ("start", name(start)),
-                ("end", name(end)),
-                ("facts", facts(given)),
-                // The decision says itself that nobody observed the loss.
-                ("judgement", Member::Bool(true)),
-            ]),
-            Data::Classification {
-                operation,
-                outcome,
-                observation,
-            } => Member::object([
-                ("operation", name(operation)),
-                ("outcome", name(outcome.as_str())),
-                ("observation", maybe(*observation)),
-            ]),
-            Data::OperationState {
-                operation,
-                from,
-                to,
-                cause,
-                observation,
-                reason,
-            } => {
-                let state = Member::object([
-                    ("operation", name(operation)),
-                    ("from", maybe(from.map(super::OperationState::as_str))),
-                    ("to", name(to.as_str())),
-                    ("cause", maybe(*cause)),
-                    ("observation", maybe(*observation)),
-                ]);
-                match (state, reason) {
-                    // Only an entry of a human's decision has the member.
-                    (Member::Object(mut members), Some(reason)) => {
-                        members.insert("reason".to_owned(), name(reason));
-                        Member::Object(members)
-                    }
-                    (state, _) => state,
-                }
-            }
-            Data::AppliedChange {
-                release,
-                source,
-                baseline,
-                operation,
-                observation,
-            } => Member::object([
-                ("release", name(release)),
-                ("source", name(source.as_str())),
-                ("baselineRevision", Member::Number(baseline.0)),
-                ("operation", name(operation)),
-                ("observation", name(observation)),
-            ]),
-            Data::AdoptionRecord {
-                plan,
-                operation,
-                release,
-                observation,
-            } => Member::object([
-                ("plan", name(plan)),
-                ("operation", name(operation)),
-                ("release", name(release)),
-                ("observation", name(observation)),
-            ]),
-            _ => return None,
-        };
-        Some(member)
-    }
-
-    /// The scope itself: drift, freezes, the endpoint, recovery.
-    fn of_scope(&self) -> Member {
-        match self {
-            Data::DriftOpened {
-                observation,
-                late_landing,
-            } => Member::object([
-                ("observation", name(observation)),
-                ("lateLanding", maybe(*late_landing)),
-            ]),
-            Data::DriftExtended {
-                drift,
-                observation,
-                late_landing,
-            } => Member::object([
-                ("drift", revision(*drift)),
-                ("observation", name(observation)),
-                ("lateLanding", maybe(*late_landing)),
-            ]),
-            Data::DriftClosed {
-                drift,
-                resolution,
-                observation,
-            } => Member::object([
-                ("drift", revision(*drift)),
-                ("resolution", name(resolution.as_str())),
-                ("observation", maybe(*observation)),
-            ]),
-            Data::Freeze { reason } => Member::object([("reason", maybe(reason.as_ref()))]),
-            Data::Unfreeze { reason } => Member::object([("reason", name(reason))]),
-            Data::EndpointChange { from, to, reason } => Member::object([
-                ("from", name(from)),
-                ("to", name(to)),
-                ("reason", maybe(reason.as_ref())),
-            ]),
-            Data::NameChange { from, to, reason } => Member::object([
-                ("from", maybe(from.as_ref())),
-                ("to", name(to)),
-                ("reason", maybe(reason.as_ref())),
-            ]),
-            Data::RecoveryEntry { epoch } => Member::object([("epoch", name(epoch))]),
-            Data::ScopeState {
-                from,
-                to,
-                observation,
-                missing: items,
-                desired,
-                facts: given,
-            } => Member::object([
-                ("from", name(from.as_str())),
-                ("to", name(to.as_str())),
-                ("observation", maybe(*observation)),
-                (
-                    "missing",
-                    Member::List(items.iter().map(Missing::member).collect()),
-                ),
-                ("desired", maybe(*desired)),
-                ("facts", facts(given)),
-            ]),
-            Data::ScopeRelease { epoch, mark } => {
-                Member::object([("epoch", name(epoch)), ("mark", revision(*mark))])
-            }
-            Data::Decommission { reason } => Member::object([("reason", name(reason))]),
-            Data::Continuation {
-                release,
-                failure,
-                reason,
-            } => Member::object([
-                ("release", name(release)),
-                ("failure", name(failure)),
-                ("reason", name(reason)),
-            ]),
-            // Answered by the three functions before this one. They are named, so that a new
-            // kind does not compile until it has its members.
-            Data::Plan { .. }
-            | Data::Approval { .. }
-            | Data::ApprovalRevocation { .. }
-            | Data::IdentityRevocation { .. }
-            | Data::Cancellation { .. }
-            | Data::ObservationStarted { .. }
-            | Data::Observation { .. }
-            | Data::UseTimeCheck { .. }
-            | Data::Commitment { .. }
-            | Data::Refusal { .. }
-            | Data::Attempt { .. }
-            | Data::Response { .. }
-            | Data::OwnershipTransition { .. }
-            | Data::Accounting { .. }
-            | Data::Classification { .. }
-            | Data::OperationState { .. }
-            | Data::AppliedChange { .. }
-            | Data::AdoptionRecord { .. } => Member::object([]),
         }
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::preflight::EarlierFailure;
 use bronzeward_engine::ports::store::{ContinuationReads, ContinuationWrites, NewContinuation};
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{OperationId, ReleaseId};
 
 use super::Out;
@@ -32,7 +33,7 @@ impl ContinuationReads for Session {
                     continue;
                 };
                 let mut entries = entries_of(tables, eye, one.row.id, 0).rev();
-                let ended = entries.find(|entry| entry.kind == "operation-state");
+                let ended = entries.find(|entry| entry.kind == TimelineKind::OperationState);
                 let (Some(machine), Some(ended)) = (one.row.machine, ended) else {
                     continue;
                 };

@@ -6,6 +6,7 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::recovery::{EntryRequest, Installation};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
+use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
     Decided, FreezeWrites, Frozen, MarkRow, NewDecommission, NewScopeAccounting, NewScopeMark,
     NewScopeRelease, Reading, RecoveryEntry, RecoveryExit, RecoveryReads, RecoveryWrites,
@@ -18,7 +19,6 @@ use super::statement::{Kept, kept, one, owned};
 use super::{Operation, Out, holds};
 use crate::pg::session::Session;
 use crate::pg::{Relation, Row};
-use crate::store::execution::operation::MOVES;
 
 /// A recovery entry, by the epoch it minted.
 #[derive(Clone, Debug)]
@@ -138,7 +138,7 @@ impl RecoveryReads for Session {
         self.read("read moves since", |tables, eye| {
             let timelines = &tables.execution.timelines;
             let mut entries = owned(timelines, eye, of, revision.0 + 1, i64::MAX);
-            entries.any(|(_, entry)| MOVES.contains(&entry.kind.as_str()))
+            entries.any(|(_, entry)| EntryMark::ChangesState.is_on(entry.kind))
         })
         .await
     }

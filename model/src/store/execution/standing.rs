@@ -6,6 +6,7 @@ use bronzeward_core::node_observation::Unread;
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::problem::Member;
 use bronzeward_engine::ports::store::{DriftRecord, FreezeRecord, Seen, Standing, StandingReads};
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::MachineId;
 
 use super::Out;
@@ -91,7 +92,7 @@ impl StandingReads for Session {
                 }
                 let timelines = &tables.execution.timelines;
                 let mut entries = owned(timelines, eye, *machine, 0, i64::MAX).rev();
-                let entry = entries.find(|(_, entry)| entry.kind == "freeze");
+                let entry = entries.find(|(_, entry)| entry.kind == TimelineKind::Freeze);
                 let Some((act, by, entry)) =
                     entry.and_then(|(_, entry)| Some((entry.act?, entry.actor?, entry)))
                 else {

@@ -18,12 +18,12 @@ use bronzeward_engine::ports::store::{
 };
 use bronzeward_engine::rows::{DraftRow, DraftStateRow, MachineRow, MachineStateRow};
 use bronzeward_without::Without;
-use bronzeward_words::Platform;
 use bronzeward_words::Role;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::id::{Id, Kind};
 use bronzeward_words::rules::Rule;
 use bronzeward_words::talos::Contract;
+use bronzeward_words::{EventKind, Platform};
 
 use crate::pg::session::Session;
 use crate::sched::ProcessId;
@@ -139,7 +139,7 @@ fn job(number: u128) -> NewJob {
 
 fn entry(kind: &'static str, operation: Option<u128>) -> NewEntry {
     NewEntry {
-        kind,
+        kind: EventKind::parse(kind).unwrap(),
         operation: operation.map(id),
         plan: None,
         actor: Some(signed()),
@@ -268,11 +268,11 @@ fn entries_are_numbered_in_the_order_of_their_commits_and_read_by_operation() {
         tx.append_event(id(1), &entry("queued", None)).await?;
         tx.operation_events(id(1), &page()).await
     });
-    let kinds: Vec<String> = events
+    let kinds: Vec<&str> = events
         .expect("it reads")
         .items
         .into_iter()
-        .map(|entry| entry.kind)
+        .map(|entry| entry.kind.as_str())
         .collect();
     // The event and the first entry are both number 1: each counts for itself.
     assert_eq!(kinds, ["queued", "commitment", "attempt"]);

@@ -7,6 +7,7 @@ use bronzeward_engine::ports::store::{
     EntryRow, NewEntry, Order, Page, Paged, TimelinePage, TimelineReads, TimelineWrites,
 };
 use bronzeward_engine::rows::MachineRow;
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{MachineId, OperationId, PlanId};
 
 use super::Out;
@@ -110,8 +111,8 @@ impl TimelineReads for Session {
     async fn last_refusal(&mut self, machine: MachineId, plan: PlanId) -> Out<Option<EntryRow>> {
         self.read("read last refusal", |tables, eye| {
             let mut entries = owned(&tables.execution.timelines, eye, machine, 0, i64::MAX).rev();
-            let last =
-                entries.find(|(_, entry)| entry.kind == "refusal" && entry.plan == Some(plan));
+            let last = entries
+                .find(|(_, entry)| entry.kind == TimelineKind::Refusal && entry.plan == Some(plan));
             last.map(|(_, entry)| entry.clone())
         })
         .await
@@ -160,7 +161,7 @@ impl TimelineWrites for Session {
         machine.timeline = TimelineRevision(machine.timeline.0 + 1);
         let revision = machine.timeline;
         self.put_kept(of, machine)?;
-        self.statement(entry.kind).await?;
+        self.statement(entry.kind.as_str()).await?;
         let entry = EntryRow::of(revision, entry);
         let key = (of, revision.0);
         self.insert_kept(key, entry.clone(), "timeline_event_machine_key")
@@ -177,7 +178,7 @@ impl TimelineWrites for Session {
         operation.row.last_event += 1;
         let number = operation.row.last_event;
         self.put_kept(of, operation)?;
-        self.statement(entry.kind).await?;
+        self.statement(entry.kind.as_str()).await?;
         let mut entry = EntryRow::of(TimelineRevision(number), entry);
         entry.operation = Some(of);
         let key = (of, number);

@@ -8,6 +8,7 @@ use bronzeward_core::problem::Member;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
+use bronzeward_words::EventKind;
 use bronzeward_words::id::{ActId, EpochId, MachineId, OperationId, PlanId};
 
 use super::{Page, StoreError};
@@ -15,8 +16,7 @@ use super::{Page, StoreError};
 /// An entry to be appended. At least one of `actor` and `controller` is given.
 #[derive(Clone, Debug)]
 pub struct NewEntry {
-    /// The entry's kind in kebab-case, or the event's type.
-    pub kind: &'static str,
+    pub kind: EventKind,
     pub operation: Option<OperationId>,
     pub plan: Option<PlanId>,
     pub actor: Option<Signed>,
@@ -45,7 +45,7 @@ impl NewEntry {
             By::Controller(controller) => (None, Some(controller)),
         };
         Self {
-            kind: data.kind(),
+            kind: EventKind::Entry(data.kind()),
             operation: data.operation(),
             plan: None,
             actor,
@@ -70,7 +70,7 @@ impl NewEntry {
 pub struct EntryRow {
     /// The machine's revision, or the operation's event number.
     pub number: i64,
-    pub kind: String,
+    pub kind: EventKind,
     pub operation: Option<OperationId>,
     pub plan: Option<PlanId>,
     pub actor: Option<Signed>,
@@ -86,7 +86,7 @@ impl EntryRow {
     pub fn of(revision: TimelineRevision, entry: &NewEntry) -> Self {
         Self {
             number: revision.0,
-            kind: entry.kind.to_owned(),
+            kind: entry.kind,
             operation: entry.operation,
             plan: entry.plan,
             actor: entry.actor,

@@ -11,10 +11,12 @@ use bronzeward_core::operation::attempt::{Accounting, Attempt, Response};
 use bronzeward_core::operation::preflight::UseTimeCheck;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
+use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
     AccountedRow, Marks, NewAccounting, OperationExtras, OperationReads, StoreError,
 };
 use bronzeward_engine::rows::{MachineStateRow, OperationRow};
+use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{AttemptId, ClusterId, MachineId, OperationId};
 
 use super::Out;
@@ -135,30 +137,11 @@ fn tries(tables: &Tables, eye: Eye, of: OperationId) -> Option<Vec<Attempt>> {
     Some(found)
 }
 
-/// The entries that say what an operation completed with.
-const OUTCOMES: [&str; 2] = ["adoption-record", "applied-change"];
-
-/// The entries that put an operation in a state.
-pub(super) const MOVES: [&str; 5] = [
-    "commitment",
-    "attempt",
-    "response",
-    "ownership-transition",
-    "operation-state",
-];
-
-/// The entries that make a classification stale.
-const OUTDATE: [&str; 3] = ["response", "ownership-transition", "classification"];
-
 impl Session {
-    async fn latest_entry(
-        &mut self,
-        of: OperationId,
-        kinds: &'static [&'static str],
-    ) -> Out<TimelineRevision> {
+    async fn latest_entry(&mut self, of: OperationId, mark: EntryMark) -> Out<TimelineRevision> {
         self.read("read latest entry", |tables, eye| {
             let mut entries = entries_of(tables, eye, of, 0).rev();
-            let latest = entries.find(|entry| kinds.contains(&entry.kind.as_str()));
+            let latest = entries.find(|entry| mark.is_on(entry.kind));
             TimelineRevision(latest.map_or(0, |entry| entry.number))
         })
         .await
@@ -201,7 +184,7 @@ impl OperationReads for Session {
             let outcome = self.look(|tables, eye| {
                 let mut entries = entries_of(tables, eye, *id, 0);
                 entries
-                    .find(|entry| OUTCOMES.contains(&entry.kind.as_str()))
+                    .find(|entry| EntryMark::Completes.is_on(entry.kind))
                     .cloned()
             });
             if outcome.is_some() {
@@ -213,8 +196,8 @@ impl OperationReads for Session {
 
     async fn operation_marks(&mut self, of: OperationId) -> Out<Marks> {
         Ok(Marks {
-            since: self.latest_entry(of, &MOVES).await?,
-            outdating: self.latest_entry(of, &OUTDATE).await?,
+            since: self.latest_entry(of, EntryMark::Moves).await?,
+            outdating: self.latest_entry(of, EntryMark::Outdates).await?,
         })
     }
 
@@ -241,7 +224,7 @@ impl OperationReads for Session {
             let timelines = &tables.execution.timelines;
             let mut entries = owned(timelines, eye, of, since.0, i64::MAX);
             // One that holds nothing any more ended by an entry since, or ended before.
-            held || entries.any(|(_, entry)| MOVES.contains(&entry.kind.as_str()))
+            held || entries.any(|(_, entry)| EntryMark::Moves.is_on(entry.kind))
         })
         .await
     }
@@ -284,7 +267,7 @@ impl OperationReads for Session {
     ) -> Out<Option<DbTime>> {
         self.read("read ownership's move", |tables, eye| {
             let mut entries = entries_of(tables, eye, of, after.0.saturating_add(1));
-            let moved = entries.find(|entry| entry.kind == "ownership-transition");
+            let moved = entries.find(|entry| entry.kind == TimelineKind::OwnershipTransition);
             moved.map(|entry| entry.at)
         })
         .await

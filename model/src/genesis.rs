@@ -9,9 +9,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use bronzeward_core::head::AssignmentContent;
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_without::Without;
-use bronzeward_words::Staging;
 use bronzeward_words::id::{ClusterId, DraftId, Kind, MachineId, OperationId, PlanId, kind};
 use bronzeward_words::name::Name;
+use bronzeward_words::{PlanKind, Staging};
 
 use crate::judges::Judges;
 use crate::people::acts::{from_node, made};
@@ -172,7 +172,7 @@ async fn prepared(sim: Arc<Sim>) -> Result<Vec<PlanId>, String> {
     publish(sim, &publisher, draft).await?;
     let mut plans = Vec::new();
     for machine in &machines {
-        plans.push(planned(sim, &publisher, *machine, false).await?);
+        plans.push(planned(sim, &publisher, *machine, PlanKind::ApplyConfig).await?);
     }
     Ok(plans)
 }
@@ -192,12 +192,12 @@ async fn planned(
     sim: &Arc<Sim>,
     publisher: &Hand,
     machine: MachineId,
-    adopt: bool,
+    kind: PlanKind,
 ) -> Result<PlanId, String> {
     let seen = View(&sim.state().db.tables).machine(machine);
     let release = seen.and_then(|seen| seen.state.desired);
     let release = release.ok_or("a machine without a Desired release")?;
-    let planned = publisher.plan(release, machine, adopt).await;
+    let planned = publisher.plan(release, machine, kind).await;
     need::<kind::Plan>("plan", &planned)
 }
 
@@ -265,7 +265,7 @@ async fn adopt(
     approver: &Hand,
     machine: MachineId,
 ) -> Result<(), String> {
-    let plan = planned(sim, publisher, machine, true).await?;
+    let plan = planned(sim, publisher, machine, PlanKind::Adopt).await?;
     need::<kind::Approval>("approval", &approver.approve(plan).await)?;
     until(approver, |view| {
         let seen = view.machine(machine);

@@ -4,6 +4,7 @@
 //! once. Each seed draws one of these, which raises some rates and some habits.
 
 use bronzeward_core::time::Span;
+use bronzeward_words::PlanKind;
 
 use crate::faults::{Fault, Faults};
 use crate::people::Doing;
@@ -125,12 +126,12 @@ impl Hazard {
             (Hazard::Leases | Hazard::Drifts, Doing::Review) => 12,
             (Hazard::Leases, Doing::ReportOrphans) => 4,
             (Hazard::Withdrawals, Doing::RevokeIdentity) => 2,
-            (Hazard::Landings, Doing::PlanApply | Doing::Approve) => 1,
+            (Hazard::Landings, Doing::Plan(PlanKind::ApplyConfig) | Doing::Approve) => 1,
             // What takes the authority for a retry back.
             (Hazard::Landings, Doing::RevokeApproval | Doing::Cancel) => 2,
             (
                 Hazard::Drifts,
-                Doing::Import | Doing::Publish | Doing::PlanAdopt | Doing::Approve,
+                Doing::Import | Doing::Publish | Doing::Plan(PlanKind::Adopt) | Doing::Approve,
             ) => 6,
             (Hazard::Drifts, Doing::OpenDraft | Doing::PutFragment) => 1,
             (Hazard::Landings | Hazard::Drifts, _) => 0,

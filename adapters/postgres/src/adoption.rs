@@ -2,10 +2,11 @@
 //! Desired, the record, and the bound drift record closed.
 
 use bronzeward_core::drift::Resolution;
-use bronzeward_core::plan::Terms;
+use bronzeward_core::plan::{Adopt, Terms};
 use bronzeward_engine::ports::store::{
     AdoptionReads, AdoptionWrites, NewAdoption, OperationWrites,
 };
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{MachineId, OperationId, PlanId};
 use diesel::prelude::*;
 
@@ -38,13 +39,13 @@ impl<M: Access> AdoptionReads for PgRows<M> {
 impl AdoptionWrites for PgTx {
     async fn insert_adoption(&mut self, new: &NewAdoption) -> Out<()> {
         let bound = &new.binding;
-        let Terms::Adopt { import_base, .. } = bound.terms else {
+        let Terms::Adopt(Adopt { import_base, .. }) = bound.terms else {
             return Err(fault());
         };
         let machine = bound.machine.to_string();
         let created = diesel::insert_into(operation::table).values((
             operation::id.eq(new.operation.to_string()),
-            operation::kind.eq("adopt"),
+            operation::kind.eq(OperationKind::Adopt.as_str()),
             operation::state.eq("completed"),
             operation::owner.eq(new.fence.owner.as_str().to_owned()),
             operation::owner_gen.eq(new.fence.generation.0),

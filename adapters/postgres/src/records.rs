@@ -10,9 +10,9 @@ use bronzeward_engine::rows::{
     MachineStateRow, OperationRow, PlanStateRow, PrincipalRow,
 };
 use bronzeward_machineconfig::secret::taken;
-use bronzeward_words::AppliedSource;
 use bronzeward_words::Platform;
 use bronzeward_words::name::MachineName;
+use bronzeward_words::{AppliedSource, OperationKind};
 use diesel::prelude::*;
 
 use crate::convert::{
@@ -407,7 +407,7 @@ impl TryFrom<Operation> for OperationRow {
         };
         Ok(Self {
             id: id(&row.id)?,
-            kind: row.kind,
+            kind: OperationKind::parse(&row.kind).ok_or_else(fault)?,
             state: row.state,
             fence: owner,
             lease_until: row.lease_until.map(|at| at.0),

@@ -11,7 +11,6 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::{BaselineRevision, Etag, Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::taken::Taken;
-use bronzeward_words::AppliedSource;
 use bronzeward_words::Platform;
 use bronzeward_words::id::HeadId;
 use bronzeward_words::id::RevisionId;
@@ -20,6 +19,7 @@ use bronzeward_words::id::{
     OperationId, PlanId, ReleaseId, TokenId,
 };
 use bronzeward_words::name::MachineName;
+use bronzeward_words::{AppliedSource, OperationKind};
 
 /// A machine with its state row and what of its cluster every act needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -154,8 +154,7 @@ pub struct PlanStateRow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OperationRow {
     pub id: OperationId,
-    /// `publish`, `ingest`, `apply-config` or `adopt`.
-    pub kind: String,
+    pub kind: OperationKind,
     pub state: String,
     /// None while a publish operation is queued for the first time.
     pub fence: Option<Fence>,

@@ -1,15 +1,15 @@
 //! What a plan binds for good.
 
+use super::Terms;
 use crate::head::AssignmentAt;
 use crate::machine::{Endpoint, MachineIdentity};
 use crate::principal::Signed;
 use crate::release::{RendererRecord, TransitKey};
 use crate::revision::{BaselineRevision, TimelineRevision};
 use crate::time::{DbTime, Span};
-use bronzeward_words::PlanKind;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
-    AssignmentRevisionId, ClusterId, EpochId, ImportBaseRevisionId, MachineId, PlanId, ReleaseId,
+    AssignmentRevisionId, ClusterId, EpochId, MachineId, PlanId, ReleaseId,
 };
 
 /// The bounds of one request that may be sent, and of what follows it.
@@ -18,27 +18,6 @@ pub struct Deadlines {
     pub transport: Span,
     pub verification: Span,
     pub max_attempts: u8,
-}
-
-/// What the plan does to its machine, with what only that kind binds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Terms {
-    /// Mode `no-reboot`, the only one.
-    ApplyConfig(Deadlines),
-    /// Records the import base as Applied; sends nothing.
-    Adopt {
-        import_base: ImportBaseRevisionId,
-        import_base_digest: ConfigDigest,
-    },
-}
-
-impl Terms {
-    pub const fn kind(&self) -> PlanKind {
-        match self {
-            Terms::ApplyConfig(_) => PlanKind::ApplyConfig,
-            Terms::Adopt { .. } => PlanKind::Adopt,
-        }
-    }
 }
 
 /// Everything a plan names. It never changes; what it names may, and then the plan
@@ -87,10 +66,7 @@ impl Binding {
     pub const APPROVAL_POLICY: &'static str = "one-approver";
 
     pub const fn deadlines(&self) -> Option<Deadlines> {
-        match self.terms {
-            Terms::ApplyConfig(deadlines) => Some(deadlines),
-            Terms::Adopt { .. } => None,
-        }
+        self.terms.deadlines()
     }
 
     /// Whether carrying it out overwrites a configuration no reviewer has seen.

@@ -8,14 +8,16 @@
 pub mod adopt;
 mod binding;
 mod create;
+mod kind;
 pub mod waiting;
 
 use std::sync::Arc;
 
-pub use binding::{Binding, Deadlines, PlanDefaults, PlanLimits, Requested, Terms};
+pub use binding::{Binding, Deadlines, PlanDefaults, PlanLimits, Requested};
 pub use create::{
     CreateFacts, CreateRefusal, DurationRefusal, NewPlan, ReleaseMachineFacts, create, in_range,
 };
+pub use kind::{Adopt, Terms};
 
 use crate::operation::preflight::Admission;
 use crate::principal::Signed;

@@ -292,6 +292,26 @@ impl OperationState {
     }
 }
 
+impl PlanKind {
+    /// Whether a request goes to the node. Such a plan starts from Applied, has deadlines and
+    /// attempts, waits for its gate, and its operation holds the machine. One that sends nothing
+    /// starts from its import base and is complete when it is committed.
+    pub const fn sends(self) -> bool {
+        match self {
+            Self::ApplyConfig => true,
+            Self::Adopt => false,
+        }
+    }
+}
+
+impl OperationKind {
+    /// Whether it carries out a plan that sends.
+    pub fn sends(self) -> bool {
+        let mut kinds = PlanKind::ALL.into_iter();
+        kinds.any(|kind| kind.sends() && self == kind.into())
+    }
+}
+
 impl From<PlanKind> for OperationKind {
     fn from(kind: PlanKind) -> Self {
         match kind {

@@ -1,7 +1,7 @@
 //! What an adoption rests on, and what a plan is made of.
 
-use bronzeward_core::plan::Binding;
 use bronzeward_core::plan::Terms;
+use bronzeward_core::plan::{Adopt, Binding};
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::Span;
 use bronzeward_engine::ports::store::NewAdoption;
@@ -56,9 +56,9 @@ const ADOPTED: &str = "an adoption rests on what the node last showed";
 fn adopted(case: &Case<'_>, new: &NewAdoption) -> Verdict {
     let binding = &*new.binding;
     let said = |what: &str| format!("{}: {what}", binding.id);
-    let Terms::Adopt {
+    let Terms::Adopt(Adopt {
         import_base_digest, ..
-    } = binding.terms
+    }) = binding.terms
     else {
         return violation(ADOPTED, said("not an adopt plan"));
     };
@@ -161,7 +161,7 @@ fn planned(case: &Case<'_>, binding: &Binding) -> Verdict {
         return violation(MADE, said("a length beyond its bounds"));
     }
     match binding.terms {
-        Terms::Adopt { .. } => {
+        Terms::Adopt(_) => {
             let releases = &case.tables.execution.release_machines;
             let base = applied.and_then(|applied| {
                 let of = releases.get(SEEN, &(applied.release, binding.machine))?;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::case::Case;
 use crate::change::{Change, Changed};
+use bronzeward_words::OperationKind;
 
 /// Whose transition, from which state, to which.
 pub type Moves = BTreeMap<(&'static str, String, String), u64>;
@@ -20,10 +21,10 @@ pub fn look(case: &Case<'_>, moves: &mut Moves) {
         let (what, [before, after]) = match change {
             Change::Operation(changed) => {
                 let after = changed.after.as_ref();
-                let what = match after.map(|one| one.row.kind.as_str()) {
-                    Some("publish") => "publish operation",
-                    Some("ingest") => "ingest operation",
-                    Some("adopt") => "adopt operation",
+                let what = match after.map(|one| one.row.kind) {
+                    Some(OperationKind::Publish) => "publish operation",
+                    Some(OperationKind::Ingest) => "ingest operation",
+                    Some(OperationKind::Adopt) => "adopt operation",
                     _ => "apply-config operation",
                 };
                 (what, states(changed, |one| &one.row.state))

@@ -9,7 +9,7 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::id::{ApprovalId, OperationId, PlanId};
-use bronzeward_words::{Purpose, TimelineKind};
+use bronzeward_words::{OperationKind, Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -42,17 +42,17 @@ fn commitment(case: &Case<'_>, row: &OperationRow, plan: PlanId) -> Verdict {
     };
     authorised(case, binding, row.id, row.created_at)?;
     gate(case, binding)?;
-    unchanged(case, binding, row.kind == "adopt")?;
+    unchanged(case, binding)?;
     let state = case
         .tables
         .authoring
         .machine_states
         .get(SEEN, &binding.machine);
     let desired = state.and_then(|state| state.desired);
-    if row.kind != "adopt" && desired != binding.desired {
+    if row.kind != OperationKind::Adopt && desired != binding.desired {
         return violation("Desired stands at the commitment", format!("{}", row.id));
     }
-    if row.kind != "adopt" {
+    if row.kind != OperationKind::Adopt {
         after_failures(case, binding, row)?;
     }
     if row.fence.as_ref().map(|fence| fence.epoch) != case.epoch() {
@@ -124,7 +124,7 @@ fn attempt(case: &Case<'_>, attempt: &Attempt) -> Verdict {
     };
     authorised(case, binding, attempt.operation, attempt.at)?;
     gate(case, binding)?;
-    unchanged(case, binding, false)?;
+    unchanged(case, binding)?;
     earlier(case, binding, attempt)?;
     waits(binding, attempt)?;
     evidence(case, binding, attempt)
@@ -244,13 +244,13 @@ fn open_drift(
 }
 
 /// Assignment and baseline are as the plan binds them. An adoption changes the baseline itself.
-pub(super) fn unchanged(case: &Case<'_>, binding: &Binding, adopt: bool) -> Verdict {
+pub(super) fn unchanged(case: &Case<'_>, binding: &Binding) -> Verdict {
     let authoring = &case.tables.authoring;
     let state = authoring.machine_states.get(SEEN, &binding.machine);
     let baseline = state
         .and_then(|state| state.applied)
         .map(|applied| applied.baseline);
-    if !adopt && baseline != binding.baseline {
+    if !matches!(binding.terms, Terms::Adopt(_)) && baseline != binding.baseline {
         return violation("the baseline is the bound one", format!("{}", binding.id));
     }
     let heads = authoring.heads.values(SEEN);

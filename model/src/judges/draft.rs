@@ -6,9 +6,9 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::Etag;
 use bronzeward_engine::ports::store::{EntryKind, EntryOfDraft};
 use bronzeward_engine::rows::{DraftRow, DraftStateRow, MachineRow};
-use bronzeward_words::HeadKind;
 use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{ClusterId, DraftId, FragmentRevisionId, HeadId, RequestId};
+use bronzeward_words::{HeadKind, OperationKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -48,7 +48,7 @@ fn draft(
         return violation("an ended draft never changes", format!("{id}"));
     }
     let active = case.operations().any(|one| {
-        one.row.kind == "publish"
+        one.row.kind == OperationKind::Publish
             && one.row.draft.is_some_and(|(of, _)| of == id)
             && matches!(one.row.state.as_str(), "queued" | "running")
     });

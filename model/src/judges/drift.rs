@@ -13,7 +13,7 @@ use bronzeward_engine::ports::store::EntryRow;
 use bronzeward_engine::rows::AppliedRow;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{MachineId, ObservationId};
-use bronzeward_words::{Purpose, TimelineKind};
+use bronzeward_words::{OperationKind, Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -141,12 +141,12 @@ fn closed(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
             let row = &changed.after.as_ref()?.row;
             let binding = row.plan.and_then(|plan| case.binding(plan))?;
             let binds = binding.machine == record.machine && binding.drift == Some(record.revision);
-            (binds && row.state == "completed").then_some(row.kind.as_str())
+            (binds && row.state == "completed").then_some(row.kind)
         }
         _ => None,
     });
     let resolution = match ended {
-        Some("adopt") => Resolution::Adopted,
+        Some(OperationKind::Adopt) => Resolution::Adopted,
         Some(_) => Resolution::Reverted,
         None => Resolution::Returned,
     };

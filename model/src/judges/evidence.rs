@@ -43,7 +43,7 @@ fn refused(case: &Case<'_>, entry: &EntryRow) -> Verdict {
         return Ok(());
     };
     match timeline::refused_by(entry, "plan-up-to-date")
-        && dispatch::unchanged(case, binding, false).is_ok()
+        && dispatch::unchanged(case, binding).is_ok()
     {
         true => violation(
             "a publication after the commitment leaves its operation alone",

@@ -6,9 +6,9 @@ use bronzeward_core::machine::Endpoint;
 use bronzeward_core::operation::attempt::{Attempt, ResponseClass};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::rows::AppliedRow;
-use bronzeward_words::AppliedSource;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{AttemptId, ImportBaseRevisionId, MachineId};
+use bronzeward_words::{AppliedSource, OperationKind};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -203,7 +203,7 @@ impl Nodes {
             return violation("Applied changes on a completion or an adoption", said);
         };
         let digest = ConfigDigest::from_bytes(applied.digest);
-        let apply = operation.row.kind == "apply-config";
+        let apply = operation.row.kind == OperationKind::ApplyConfig;
         if apply && (binding.release != applied.release || binding.artifact_digest != digest) {
             let said = format!("{machine}: another release or digest than the plan's");
             return violation("Applied is what the plan bound", said);
@@ -240,7 +240,7 @@ fn counted(
         return violation("baselines go up by one", said);
     }
     let operation = case.operation(after.operation);
-    let source = match operation.is_some_and(|one| one.row.kind == "adopt") {
+    let source = match operation.is_some_and(|one| one.row.kind == OperationKind::Adopt) {
         true => AppliedSource::Adoption,
         false => AppliedSource::Operation,
     };

@@ -3,6 +3,7 @@
 
 use bronzeward_core::operation::attempt::ResponseClass;
 use bronzeward_engine::rows::OperationRow;
+use bronzeward_words::OperationKind;
 
 use super::case::Case;
 use super::{Verdict, violation};
@@ -39,7 +40,10 @@ fn look_at(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     if after.row.plan.is_some() && holds(&after.row.state) && !after.retired {
         holder(case, after)?;
     }
-    if after.row.plan.is_some() && !holds(&after.row.state) && after.row.kind != "adopt" {
+    if after.row.plan.is_some()
+        && !holds(&after.row.state)
+        && after.row.kind != OperationKind::Adopt
+    {
         ended(case, &after.row)?;
     }
     if let Some(plan) = after.row.plan {
@@ -55,8 +59,8 @@ fn look_at(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
 /// what its owner left.
 fn leased(case: &Case<'_>, before: Option<&OperationRow>, after: &OperationRow) -> Verdict {
     let was = before.and_then(|before| before.lease_until);
-    let length = match after.kind.as_str() {
-        "ingest" => CLAIM_LEASE,
+    let length = match after.kind {
+        OperationKind::Ingest => CLAIM_LEASE,
         _ => LEASE,
     };
     let given = after.lease_until.filter(|until| Some(*until) != was);
@@ -67,18 +71,17 @@ fn leased(case: &Case<'_>, before: Option<&OperationRow>, after: &OperationRow) 
 }
 
 fn begun(case: &Case<'_>, row: &OperationRow) -> Verdict {
-    let legal = match row.kind.as_str() {
-        "publish" => row.state == "queued",
-        "ingest" => row.state == "running",
-        "apply-config" => row.state == "committed",
-        "adopt" => row.state == "completed",
-        _ => false,
+    let legal = match row.kind {
+        OperationKind::Publish => row.state == "queued",
+        OperationKind::Ingest => row.state == "running",
+        OperationKind::ApplyConfig => row.state == "committed",
+        OperationKind::Adopt => row.state == "completed",
     };
     if !legal {
         let said = format!("{} begins {} as {}", row.id, row.kind, row.state);
         return violation("an operation's states", said);
     }
-    if row.draft.is_some() && matches!(row.kind.as_str(), "publish" | "ingest") {
+    if row.draft.is_some() && matches!(row.kind, OperationKind::Publish | OperationKind::Ingest) {
         let same = case.operations().filter(|one| {
             one.row.draft == row.draft
                 && one.row.kind == row.kind
@@ -144,7 +147,7 @@ fn moved(case: &Case<'_>, before: &OperationRow, after: &OperationRow) -> Verdic
 /// A publication is ended by an owner whose lease is live once it holds the row, and claimed
 /// from then on. A recovery entry ends it too, by an act.
 fn job(case: &Case<'_>, before: &OperationRow, after: &OperationRow) -> Verdict {
-    if before.kind != "publish" {
+    if before.kind != OperationKind::Publish {
         return Ok(());
     }
     let id = before.id;
@@ -182,7 +185,7 @@ fn owners(case: &Case<'_>, before: &OperationRow, after: &OperationRow) -> Verdi
             .lease_until
             .zip(at)
             .is_some_and(|(until, at)| until > at);
-        if live && !asked && before.kind != "ingest" {
+        if live && !asked && before.kind != OperationKind::Ingest {
             return violation("a live owner is not replaced", format!("{id}"));
         }
         if after.plan.is_some() && after.state != "unresolved" {
@@ -193,11 +196,14 @@ fn owners(case: &Case<'_>, before: &OperationRow, after: &OperationRow) -> Verdi
     if was.owner != is.owner || was.epoch != is.epoch {
         return violation("an owner changes with its generation", format!("{id}"));
     }
-    if !asked && before.kind != "ingest" && case.owner.is_some_and(|owner| *owner != was.owner) {
+    if !asked
+        && before.kind != OperationKind::Ingest
+        && case.owner.is_some_and(|owner| *owner != was.owner)
+    {
         let said = format!("{id}: {} to {}", before.state, after.state);
         return violation("only the owner moves its operation", said);
     }
-    if after.lease_until > before.lease_until && before.kind != "ingest" {
+    if after.lease_until > before.lease_until && before.kind != OperationKind::Ingest {
         let held = case.held_from((Relation::Operation, id.bits()));
         let at = after.lease_until.map(|until| held.max(until - LEASE));
         if before

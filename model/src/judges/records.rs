@@ -150,7 +150,7 @@ fn revoked(case: &Case<'_>, changed: &Changed<PlanStateRow>) -> Verdict {
         let mut entries = execution
             .timelines
             .range(SEEN, (machine, 0)..=(machine, i64::MAX));
-        matches!(binding.terms, Terms::Adopt { .. })
+        matches!(binding.terms, Terms::Adopt(_))
             && entries.any(|(_, entry)| {
                 entry.kind == TimelineKind::Refusal && entry.plan == Some(after.plan)
             })

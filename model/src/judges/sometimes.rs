@@ -2,7 +2,7 @@
 
 use bronzeward_core::operation::attempt::ResponseClass;
 use bronzeward_core::recovery::scope::ScopeState;
-use bronzeward_words::Purpose;
+use bronzeward_words::{OperationKind, Purpose};
 
 use super::case::{Case, SEEN, changes_hands};
 use super::timeline;
@@ -161,11 +161,12 @@ pub fn look(case: &Case<'_>, seen: &mut Seen) {
                         seen.show("safe to retry");
                     }
                 } else if after.row.state == "failed" {
-                    seen.show(match after.row.kind.as_str() {
-                        "publish" => "a publication failed",
+                    seen.show(match after.row.kind {
+                        OperationKind::Publish => "a publication failed",
                         _ => "an ingestion failed",
                     });
-                } else if after.row.state == "succeeded" && after.row.kind == "ingest" {
+                } else if after.row.state == "succeeded" && after.row.kind == OperationKind::Ingest
+                {
                     seen.show("an import");
                 }
             }

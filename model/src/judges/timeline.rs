@@ -7,8 +7,8 @@ use bronzeward_core::problem::Member;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::ports::store::{ActRow, EntryRow};
 use bronzeward_engine::rows::MachineRow;
-use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{MachineId, PrincipalId};
+use bronzeward_words::{OperationKind, TimelineKind};
 
 use super::case::{Case, SEEN, changes_hands};
 use super::{Verdict, violation};
@@ -129,8 +129,8 @@ fn operation(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     };
     let own = |entry: &EntryRow| entry.operation == Some(after.id);
     if before.is_none() {
-        let kind = match after.kind.as_str() {
-            "adopt" => TimelineKind::AdoptionRecord,
+        let kind = match after.kind {
+            OperationKind::Adopt => TimelineKind::AdoptionRecord,
             _ => TimelineKind::Commitment,
         };
         told(case, of, kind, own)?;

@@ -19,7 +19,6 @@ use bronzeward_engine::plan::{PlanInput, Planner};
 use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_machineconfig::secret::Unresolved;
 use bronzeward_machineconfig::text::path::Path;
-use bronzeward_words::IngestionSource;
 use bronzeward_words::Layer;
 use bronzeward_words::Role;
 use bronzeward_words::id::{
@@ -28,6 +27,7 @@ use bronzeward_words::id::{
 };
 use bronzeward_words::name::Name;
 use bronzeward_words::{IngestionKind, Staging};
+use bronzeward_words::{IngestionSource, PlanKind};
 
 use super::hand::{Ended, Hand, Route, Served, accepted, requests, said};
 use crate::server::{LEASE, PLANS, SETTLE_FLOOR, Server};
@@ -329,12 +329,12 @@ impl Hand {
         .await
     }
 
-    pub async fn plan(&self, release: ReleaseId, machine: MachineId, adopt: bool) -> Ended {
+    pub async fn plan(&self, release: ReleaseId, machine: MachineId, kind: PlanKind) -> Ended {
         let bits = self.sim.state().rng.u64(..);
         let input = PlanInput {
             release,
             machine,
-            adopt,
+            kind,
             requested: Requested::default(),
         };
         self.plan_with(input, &format!("{release} {machine} {bits}"))

@@ -11,7 +11,7 @@ use bronzeward_core::head::AssignmentContent;
 use bronzeward_core::time::Span;
 use bronzeward_engine::ingestion::start::IngestionStart;
 use bronzeward_words::name::{MachineName, Name};
-use bronzeward_words::{IngestionKind, Staging};
+use bronzeward_words::{IngestionKind, PlanKind, Staging};
 
 use super::acts::{from_node, made};
 use super::doing::Doing;
@@ -129,8 +129,7 @@ impl Hand {
             Doing::ChangeEndpoint => self.readdress().await,
             Doing::Rename => self.rename().await,
             Doing::Publish => self.publish_some().await,
-            Doing::PlanApply => self.plan_some(false).await,
-            Doing::PlanAdopt => self.plan_some(true).await,
+            Doing::Plan(kind) => self.plan_some(kind).await,
             Doing::Approve => self.approve_some().await,
             Doing::TakeOverOperation => self.take_over_some().await,
             Doing::Account => self.account_some().await,
@@ -273,7 +272,7 @@ impl Hand {
     }
 
     /// Mostly where there is something to apply.
-    async fn plan_some(&self, adopt: bool) -> Option<()> {
+    async fn plan_some(&self, kind: PlanKind) -> Option<()> {
         let any = self.number(6) == 0;
         let machine = self.pick(|view| {
             let machines = view.machines().into_iter();
@@ -290,7 +289,7 @@ impl Hand {
                 .map(|(release, _)| release),
             _ => desired,
         }?;
-        self.plan(release, machine.id, adopt).await;
+        self.plan(release, machine.id, kind).await;
         Some(())
     }
 

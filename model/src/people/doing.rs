@@ -1,5 +1,7 @@
 //! What people do, and how often each role does it before a seed's habits change it.
 
+use bronzeward_words::PlanKind;
+
 /// What somebody may do, with how often in this seed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Doing {
@@ -15,8 +17,7 @@ pub enum Doing {
     ChangeEndpoint,
     Rename,
     Publish,
-    PlanApply,
-    PlanAdopt,
+    Plan(PlanKind),
     Approve,
     TakeOverOperation,
     Account,
@@ -44,8 +45,8 @@ impl Doing {
         Doing::ChangeEndpoint,
         Doing::Rename,
         Doing::Publish,
-        Doing::PlanApply,
-        Doing::PlanAdopt,
+        Doing::Plan(PlanKind::ApplyConfig),
+        Doing::Plan(PlanKind::Adopt),
         Doing::Approve,
         Doing::TakeOverOperation,
         Doing::Account,
@@ -74,8 +75,8 @@ impl Doing {
     ];
     pub(super) const PUBLISHER: &[(Doing, u32)] = &[
         (Doing::Publish, 20),
-        (Doing::PlanApply, 30),
-        (Doing::PlanAdopt, 10),
+        (Doing::Plan(PlanKind::ApplyConfig), 30),
+        (Doing::Plan(PlanKind::Adopt), 10),
         (Doing::Cancel, 2),
         (Doing::Freeze, 1),
     ];

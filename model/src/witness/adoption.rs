@@ -7,8 +7,8 @@ use bronzeward_core::time::Span;
 use bronzeward_engine::node_observation::Wanted;
 use bronzeward_engine::operation::adoption::record_adoption;
 use bronzeward_engine::ports::node::Asked;
-use bronzeward_words::Purpose;
 use bronzeward_words::id::kind;
+use bronzeward_words::{PlanKind, Purpose};
 
 use super::stage::{APPROVER, PUBLISHER, Pending, Stage, Step};
 use super::steps::Subject;
@@ -46,7 +46,7 @@ fn schedule(stage: &mut Stage, premise: Premise, look: bool) -> Step {
     stage.open_drift(&subject)?;
     let (release, machine) = (subject.binding.release, subject.machine);
     let ended = stage.asked(&desk, PUBLISHER, move |hand| async move {
-        hand.plan(release, machine, true).await
+        hand.plan(release, machine, PlanKind::Adopt).await
     })?;
     let plan = made::<kind::Plan>(&ended);
     let plan = plan.ok_or_else(|| End::Error(format!("an adopt plan: {ended:?}")))?;

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use bronzeward_core::principal::token::Token;
 use bronzeward_core::principal::{Roles, Subject};
-use bronzeward_words::Role;
 use bronzeward_words::id::{EpochId, PrincipalId, TokenId, kind};
+use bronzeward_words::{PlanKind, Role};
 
 use super::stage::{ADMIN, APPROVER, Stage, Step};
 use super::{Witness, rows};
@@ -140,7 +140,7 @@ fn approved_by_its_creator(stage: &mut Stage) -> Step {
     let subject = stage.subject()?;
     let (release, machine) = (subject.binding.release, subject.machine);
     let ended = stage.asked(&server, BOTH, move |hand| async move {
-        hand.plan(release, machine, false).await
+        hand.plan(release, machine, PlanKind::ApplyConfig).await
     })?;
     let plan = made::<kind::Plan>(&ended);
     let plan = plan.ok_or_else(|| End::Error(format!("a plan: {ended:?}")))?;

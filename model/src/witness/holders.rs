@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use bronzeward_core::operation::attempt::ResponseClass;
 use bronzeward_core::time::Span;
+use bronzeward_words::PlanKind;
 use bronzeward_words::id::kind;
 
 use super::ends::{answer, sent_of};
@@ -45,7 +46,7 @@ fn two_plans(stage: &mut Stage) -> Step {
     let first = stage.subject()?;
     let (release, machine) = (first.binding.release, first.machine);
     let ended = stage.asked(&server, PUBLISHER, move |hand| async move {
-        hand.plan(release, machine, false).await
+        hand.plan(release, machine, PlanKind::ApplyConfig).await
     })?;
     let plan = made::<kind::Plan>(&ended);
     let plan = plan.ok_or_else(|| End::Error(format!("a second plan: {ended:?}")))?;

@@ -11,6 +11,7 @@ use bronzeward_engine::operation::attempt::record_attempt;
 use bronzeward_engine::operation::commitment::commit;
 use bronzeward_engine::ports::store::{LockMode, Locks as _, Store as _, StoreTx as _};
 use bronzeward_engine::release::job;
+use bronzeward_words::PlanKind;
 use bronzeward_words::id::kind;
 
 use super::stage::{ADMIN, APPROVER, AUTHOR, PUBLISHER, Pending, Stage, Step};
@@ -107,7 +108,7 @@ fn frozen_while_approved(stage: &mut Stage) -> Step {
     let subject = stage.subject()?;
     let (release, machine) = (subject.binding.release, subject.machine);
     let planned = stage.asked(&desk, PUBLISHER, move |hand| async move {
-        hand.plan(release, machine, false).await
+        hand.plan(release, machine, PlanKind::ApplyConfig).await
     })?;
     let plan = made::<kind::Plan>(&planned);
     let plan = plan.ok_or_else(|| End::Error(format!("a plan: {planned:?}")))?;

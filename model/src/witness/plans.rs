@@ -3,6 +3,7 @@
 use bronzeward_core::plan::Requested;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::plan::PlanInput;
+use bronzeward_words::PlanKind;
 use bronzeward_words::id::{PlanId, kind};
 use bronzeward_words::talos::MachineType;
 
@@ -18,7 +19,7 @@ type Premise = fn(&mut Stage, &mut Subject) -> Step;
 fn planned(
     stage: &mut Stage,
     premise: Premise,
-    adopt: bool,
+    kind: PlanKind,
     requested: Requested,
 ) -> Step<Option<PlanId>> {
     let desk = stage.server()?;
@@ -27,7 +28,7 @@ fn planned(
     let input = PlanInput {
         release: subject.binding.release,
         machine: subject.machine,
-        adopt,
+        kind,
         requested,
     };
     let ended = stage.asked(&desk, PUBLISHER, move |hand| async move {
@@ -74,12 +75,12 @@ const DEFAULTS: Requested = Requested {
 };
 
 fn made_after(stage: &mut Stage, premise: Premise) -> Step {
-    planned(stage, premise, false, DEFAULTS).map(drop)
+    planned(stage, premise, PlanKind::ApplyConfig, DEFAULTS).map(drop)
 }
 
 /// A plan that has run out is approved.
 fn approved_late(stage: &mut Stage) -> Step {
-    let Some(plan) = planned(stage, nothing, false, DEFAULTS)? else {
+    let Some(plan) = planned(stage, nothing, PlanKind::ApplyConfig, DEFAULTS)? else {
         return Ok(());
     };
     let now = stage.now();
@@ -124,9 +125,9 @@ pub const WITNESSES: &[Witness] = rows! {
     "planned where lost attempts may land", [ScopeAccountedFor], MADE,
         |stage| made_after(stage, unaccounted);
     "planned to adopt what is known", [AdoptNeedsReason], MADE,
-        |stage| planned(stage, nothing, true, DEFAULTS).map(drop);
+        |stage| planned(stage, nothing, PlanKind::Adopt, DEFAULTS).map(drop);
     "planned with a long transport", [PlanTransportBounded], MADE,
-        |stage| planned(stage, nothing, false, Requested {
+        |stage| planned(stage, nothing, PlanKind::ApplyConfig, Requested {
             transport_deadline: Some(60),
             verification_deadline: Some(600),
             ..DEFAULTS

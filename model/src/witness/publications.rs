@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use bronzeward_core::dependency::Class;
 use bronzeward_engine::operation::adoption::record_adoption;
-use bronzeward_words::Purpose;
 use bronzeward_words::id::{DraftId, ImportBaseRevisionId, MachineId, ReleaseId, kind};
+use bronzeward_words::{PlanKind, Purpose};
 
 use super::drafting::FRAGMENT;
 use super::stage::{APPROVER, AUTHOR, PUBLISHER, Stage, Step};
@@ -95,7 +95,7 @@ fn adopted_meanwhile(stage: &mut Stage) -> Step {
     unapplied(stage, other)?;
     let release = subject.binding.release;
     let planned = stage.asked(&desk, PUBLISHER, move |hand| async move {
-        hand.plan(release, other, true).await
+        hand.plan(release, other, PlanKind::Adopt).await
     })?;
     let plan = made::<kind::Plan>(&planned);
     let plan = plan.ok_or_else(|| End::Error(format!("an adopt plan: {planned:?}")))?;

@@ -22,7 +22,7 @@ use bronzeward_model::server::{LEASE, Server};
 use bronzeward_model::witness::{ADMIN, APPROVER, AUTHOR, PUBLISHER, Stage, Step, Subject};
 use bronzeward_words::id::{EpochId, OperationId, PlanId, kind};
 use bronzeward_words::rules::Rule;
-use bronzeward_words::{PreflightCause, Staging, TimelineKind};
+use bronzeward_words::{PlanKind, PreflightCause, Staging, TimelineKind};
 
 use super::{OWNS, holds, lost, said, violates};
 
@@ -292,7 +292,7 @@ fn commits_a_new_plan(stage: &mut Stage) -> Step {
     stage.release(&server, machine)?;
     let release = stale.subject.binding.release;
     let planned = stage.asked(&server, PUBLISHER, move |hand| async move {
-        hand.plan(release, machine, false).await
+        hand.plan(release, machine, PlanKind::ApplyConfig).await
     })?;
     let plan = made::<kind::Plan>(&planned).ok_or_else(|| lost("a plan"))?;
     let approved = stage.asked(&server, APPROVER, move |hand| async move {

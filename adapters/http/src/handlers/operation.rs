@@ -51,9 +51,6 @@ fn member(value: &serde_json::Value) -> Option<Member> {
     })
 }
 
-/// The kind of a row that lists its attempts.
-const APPLY_CONFIG: &str = "apply-config";
-
 /// An attempt with the class and code of its answer and what accounts for it.
 fn attempt(attempt: &Attempt) -> Result<WireAttempt, Refused> {
     let decided = attempt.accounting.as_ref().map(|made| made.revision);
@@ -132,7 +129,7 @@ pub(super) fn body(row: &OperationRow, beside: &OperationExtras) -> Result<Opera
     let attempts = attempts.collect::<Result<Vec<_>, _>>()?;
     Ok(Operation {
         id: row.id,
-        kind: wire::word(&row.kind)?,
+        kind: row.kind,
         state: wire::word(&row.state)?,
         epoch: row.epoch,
         last_event: last_event.map(wire::count),
@@ -151,7 +148,7 @@ pub(super) fn body(row: &OperationRow, beside: &OperationExtras) -> Result<Opera
         created_at: wire::time(row.created_at),
         result,
         error: error(row)?,
-        attempts: (row.kind == APPLY_CONFIG).then_some(attempts),
+        attempts: row.kind.sends().then_some(attempts),
     })
 }
 

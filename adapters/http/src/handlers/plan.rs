@@ -16,8 +16,8 @@ use bronzeward_engine::plan::{PlanInput, Planner, PlansAsked};
 use bronzeward_engine::ports::store::{EntryRow, Paged, PlanRow, StoreError, StoreReads};
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
+use bronzeward_words::PlanState;
 use bronzeward_words::id::PlanId;
-use bronzeward_words::{PlanKind, PlanState};
 
 use super::wire;
 use crate::app::App;
@@ -40,10 +40,7 @@ fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
         release: bound.release,
         machine: bound.machine,
         cluster: bound.cluster,
-        operation: match deadlines {
-            Some(_) => PlanKind::ApplyConfig,
-            None => PlanKind::Adopt,
-        },
+        operation: bound.terms.kind(),
         mode: deadlines.map(|_| PlanMode::NoReboot),
         approval: row.approval,
         assignment_revision: bound.assignment_revision,
@@ -146,7 +143,7 @@ fn input(sent: &CreatePlan) -> Result<PlanInput, Refused> {
     Ok(PlanInput {
         release: sent.release_id,
         machine: sent.machine,
-        adopt: sent.operation == PlanKind::Adopt,
+        kind: sent.operation,
         requested: Requested {
             expires_in: length(sent.expires_in_seconds),
             max_observation_age: length(sent.max_observation_age_seconds),

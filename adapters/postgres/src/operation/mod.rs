@@ -184,7 +184,6 @@ impl<M: Access> OperationReads for PgRows<M> {
     async fn open_operations(&mut self) -> Out<Vec<OperationRow>> {
         use operation::dsl;
         let query = dsl::operation
-            .filter(dsl::kind.eq("apply-config"))
             .filter(dsl::state.eq_any(HOLDING))
             .filter(dsl::retired.eq(false))
             .order(dsl::id)

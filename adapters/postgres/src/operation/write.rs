@@ -10,6 +10,7 @@ use bronzeward_core::release::Applied;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{Guard, NewAccounting, OperationWrites, StoreError, Written};
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{EpochId, MachineId, OperationId};
 use diesel::prelude::*;
 
@@ -49,7 +50,7 @@ impl OperationWrites for PgTx {
         use operation::dsl;
         let insert = diesel::insert_into(dsl::operation).values((
             dsl::id.eq(new.id.to_string()),
-            dsl::kind.eq("apply-config"),
+            dsl::kind.eq(OperationKind::ApplyConfig.as_str()),
             dsl::state.eq(OperationState::Committed.as_str()),
             dsl::owner.eq(new.fence.owner.as_str().to_owned()),
             dsl::owner_gen.eq(new.fence.generation.0),

@@ -6,7 +6,7 @@ use bronzeward_core::head::AssignmentAt;
 use bronzeward_core::machine::{
     Endpoint, IdentityKey, MachineIdentity, SmbiosUuid, TalosClusterId, TalosNodeId,
 };
-use bronzeward_core::plan::Terms;
+use bronzeward_core::plan::{Adopt, Terms};
 use bronzeward_core::plan::{
     AnyPlan, Approval, Approved, Binding, Cancelled, Committed, Deadlines, Expired, Plan, Proposed,
     Revoked, RevokedBy,
@@ -16,6 +16,7 @@ use bronzeward_core::release::{RendererRecord, TransitKey};
 use bronzeward_core::revision::{BaselineRevision, Revision, TimelineRevision};
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::store::PlanRow;
+use bronzeward_words::PlanKind;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ActId, ImportBaseRevisionId};
 use bronzeward_words::talos::Contract;
@@ -161,25 +162,21 @@ impl PlanRecord {
     }
 
     fn terms(&self, import_base: ConfigDigest) -> Out<Terms> {
-        match (
-            self.operation.as_str(),
-            self.transport_deadline_s,
-            self.verification_deadline_s,
-            self.max_attempts,
-        ) {
-            ("apply-config", Some(transport), Some(verification), Some(attempts)) => {
-                Ok(Terms::ApplyConfig(Deadlines {
-                    transport: span(transport),
-                    verification: span(verification),
-                    max_attempts: u8::try_from(attempts).map_err(|_| fault())?,
-                }))
-            }
-            ("adopt", None, None, None) => Ok(Terms::Adopt {
+        Ok(match PlanKind::parse(&self.operation).ok_or_else(fault)? {
+            PlanKind::ApplyConfig => Terms::ApplyConfig(self.deadlines().ok_or_else(fault)?),
+            PlanKind::Adopt => Terms::Adopt(Adopt {
                 import_base: id(&self.import_base_revision_id)?,
                 import_base_digest: import_base,
             }),
-            _ => Err(fault()),
-        }
+        })
+    }
+
+    fn deadlines(&self) -> Option<Deadlines> {
+        Some(Deadlines {
+            transport: span(self.transport_deadline_s?),
+            verification: span(self.verification_deadline_s?),
+            max_attempts: u8::try_from(self.max_attempts?).ok()?,
+        })
     }
 
     fn identity(&self) -> Out<MachineIdentity> {

@@ -350,7 +350,6 @@ impl<M: Access> ReleaseReads for PgRows<M> {
         use operation::dsl;
         let query = dsl::operation
             .filter(dsl::cluster_id.eq(cluster.to_string()))
-            .filter(dsl::kind.eq("apply-config"))
             .filter(dsl::state.eq_any(["committed", "sending", "verifying", "unresolved"]))
             .order(dsl::id)
             .select((dsl::machine_id, dsl::id));

@@ -3,7 +3,7 @@
 //! Whether the reading suffices is decided under the machine's lock, in `operation/adoption.rs`.
 
 use bronzeward_core::node_observation::Observation;
-use bronzeward_core::plan::Terms;
+use bronzeward_core::plan::{Adopt, Terms};
 use bronzeward_core::plan::{Approved, Plan};
 use bronzeward_machineconfig::changes::difference;
 use bronzeward_machineconfig::secret::Plaintext;
@@ -85,10 +85,10 @@ impl<W: World> Controller<W> {
         observation: &Observation,
         text: Option<Plaintext>,
     ) -> Result<Option<Compared>, Stop> {
-        let Terms::Adopt {
+        let Terms::Adopt(Adopt {
             import_base,
             import_base_digest,
-        } = approved.binding().terms
+        }) = approved.binding().terms
         else {
             return Ok(None);
         };

@@ -10,8 +10,8 @@ use bronzeward_core::fence::{Fence, Generation};
 use bronzeward_core::node_observation::Observation;
 use bronzeward_core::operation::OperationState;
 use bronzeward_core::operation::preflight::NotAdmitted;
-use bronzeward_core::plan::Terms;
 use bronzeward_core::plan::adopt::{Adopted, Facts, adopt};
+use bronzeward_core::plan::{Adopt, Terms};
 use bronzeward_core::plan::{AnyPlan, Plan, RevokedBy};
 use bronzeward_core::principal::{By, Controller};
 use bronzeward_core::revision::TimelineRevision;
@@ -115,7 +115,9 @@ async fn adopted<W: World>(
     let binding = plan.binding().clone();
     let encoded = compared.and_then(|it| Some((it.observation, it.encoded?)));
     let imported = match (encoded, binding.terms) {
-        (Some(_), Terms::Adopt { import_base, .. }) => reads.import_base(import_base).await?,
+        (Some(_), Terms::Adopt(Adopt { import_base, .. })) => {
+            reads.import_base(import_base).await?
+        }
         _ => None,
     };
     let imported = imported.and_then(|base| base.canonical_digest);

@@ -10,7 +10,6 @@ use bronzeward_core::operation::OperationState;
 use bronzeward_core::operation::preflight::{
     Current, EarlierFailure, Facts, Stage, Standing, may_gather,
 };
-use bronzeward_core::plan::Terms;
 use bronzeward_core::plan::{AnyPlan, Approved, Plan};
 use bronzeward_core::principal::Controller as By;
 use bronzeward_core::recovery::scope::ScopeState;
@@ -132,7 +131,7 @@ impl<W: World> Controller<W> {
         };
         let binding = plan.binding();
         let of_epoch = plan.authorised_in(installation.epoch);
-        if matches!(binding.terms, Terms::Adopt { .. }) || !of_epoch {
+        if !binding.terms.kind().sends() || !of_epoch {
             return Ok(of_epoch.then_some(plan));
         }
         let Some(machine) = snapshot.machine(binding.machine).await? else {

@@ -284,7 +284,7 @@ impl<W: World> Controller<W> {
 
     async fn carry_out(&self, plan: &Plan<Approved>) -> Result<(), Stop> {
         match plan.binding().terms {
-            Terms::Adopt { .. } => self.adopt(plan).await,
+            Terms::Adopt(_) => self.adopt(plan).await,
             Terms::ApplyConfig(_) => self.apply(plan).await,
         }
     }

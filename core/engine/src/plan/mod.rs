@@ -1,6 +1,6 @@
 //! Creating a plan, and how plans are read.
 //!
-//! What may be planned and what a plan then binds is in core's `plan/create.rs`. The diff a
+//! What may be planned and what a plan then binds is in core's `plan/create`. The diff a
 //! reviewer is shown is made before the transaction, in `plan/evidence.rs`, and the transaction
 //! refuses one that starts from another Applied.
 
@@ -25,10 +25,10 @@ use bronzeward_core::release::Applied;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
-use bronzeward_words::AppliedSource;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ClusterId, ImportBaseRevisionId, MachineId, PlanId, ReleaseId};
 use bronzeward_words::rules::{Rule, Rules};
+use bronzeward_words::{AppliedSource, PlanKind};
 
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
@@ -49,7 +49,7 @@ use bronzeward_words::id::RevisionId;
 pub struct PlanInput {
     pub release: ReleaseId,
     pub machine: MachineId,
-    pub adopt: bool,
+    pub kind: PlanKind,
     pub requested: Requested,
 }
 
@@ -81,7 +81,7 @@ impl<W: World> Planner<'_, W> {
         input: &PlanInput,
         render: impl Fn(&PlanRow) -> Rendered + Clone + Send + Sync,
     ) -> Result<Answer, Refused> {
-        in_range(&self.requests.db.rules(), &input.requested, input.adopt).map_err(duration)?;
+        in_range(&self.requests.db.rules(), &input.requested, input.kind).map_err(duration)?;
         let mut tries = PREPARATIONS;
         loop {
             tries -= 1;
@@ -104,7 +104,7 @@ impl<W: World> Planner<'_, W> {
             return Ok(None);
         };
         let mut snapshot = self.requests.snapshot().await?;
-        let read = sides::read(&mut snapshot, input.machine, input.release, input.adopt).await;
+        let read = sides::read(&mut snapshot, input.machine, input.release, input.kind).await;
         snapshot.close().await;
         let Some(sides) = read.map_err(|_| unreadable())? else {
             return Ok(None);
@@ -131,7 +131,7 @@ impl<W: World> Planner<'_, W> {
             .on(input.machine)
             .on(input.release);
         let limits = &self.limits;
-        let bare = input.adopt && self.renderer.is_none();
+        let bare = !input.kind.sends() && self.renderer.is_none();
         self.requests
             .run(admitted, Some(LockMode::Share), async |tx, installation| {
                 let (mut tx, machine) = tx.hold_machine(&rules, input.machine).await?;
@@ -152,9 +152,9 @@ impl<W: World> Planner<'_, W> {
                         Problem::not_found("No such release.").naming("releaseId", input.release)
                     })?;
                 let drift = open.rows().open_drift(input.machine).await?;
-                let base = match input.adopt {
-                    true => applied_base(open.rows(), &machine).await?,
-                    false => None,
+                let base = match input.kind.sends() {
+                    true => None,
+                    false => applied_base(open.rows(), &machine).await?,
                 };
                 let head = heads.into_iter().next().map(crate::tx::Held::into_row);
                 let drifted = drift.is_some();
@@ -230,7 +230,7 @@ fn decide<R: Rules>(
         assignment_head: head.as_ref().and_then(assignment_at),
     };
     match (
-        create(rules, &facts, input.adopt, &input.requested, limits),
+        create(rules, &facts, input.kind, &input.requested, limits),
         covered,
     ) {
         (Ok(terms), Some(covered)) => Ok((terms, covered.clone())),
@@ -258,7 +258,7 @@ fn evidence(
     if let Some(problem) = difference.and_then(evidence::refused) {
         return Err(Box::new(problem));
     }
-    let (Some(prepared), false) = (prepared, input.adopt) else {
+    let (Some(prepared), true) = (prepared, input.kind.sends()) else {
         let import_base = covered.facts.import_base;
         return Ok(evidence::of_adoption(
             import_base,

@@ -22,8 +22,8 @@ use crate::ports::store::{
     FragmentRevisionRow, PlannedMachine, ReferenceRow, ReleaseSourceRow, StoreError, StoreReads,
 };
 use crate::rows::MachineRow;
-use bronzeward_words::HeadKind;
 use bronzeward_words::id::RevisionId;
+use bronzeward_words::{HeadKind, PlanKind};
 
 /// A sanitized text with what it declares.
 #[derive(Clone)]
@@ -65,7 +65,7 @@ pub async fn read<S: StoreReads>(
     snapshot: &mut S,
     machine: MachineId,
     to: ReleaseId,
-    adopt: bool,
+    kind: PlanKind,
 ) -> Result<Option<Sides>, StoreError> {
     let Some(row) = snapshot.machine(machine).await? else {
         return Ok(None);
@@ -77,7 +77,7 @@ pub async fn read<S: StoreReads>(
         return Ok(None);
     };
     let after = composed(snapshot, to, &planned).await?;
-    let Some(mut known) = known(snapshot, &row, (to, &planned, &after), adopt).await? else {
+    let Some(mut known) = known(snapshot, &row, (to, &planned, &after), kind).await? else {
         return Ok(None);
     };
     let differing = differing(&known.composition, &after);
@@ -115,9 +115,9 @@ async fn known<S: StoreReads>(
     snapshot: &mut S,
     row: &MachineRow,
     (to, planned, after): (ReleaseId, &PlannedMachine, &Composition),
-    adopt: bool,
+    kind: PlanKind,
 ) -> Result<Option<Known>, StoreError> {
-    if adopt {
+    if !kind.sends() {
         let digest = planned.facts.import_base_digest;
         let known = imported(snapshot, planned, after, digest).await?;
         return Ok(Some(known));

@@ -9,6 +9,7 @@ use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::recovery::{EntryRefusal, EntryRequest, StartMode, enter};
 use bronzeward_core::timeline::Data;
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{EpochId, MachineId, OperationId};
 use bronzeward_words::rules::Rule;
 
@@ -126,12 +127,12 @@ async fn fail_jobs<T: StoreTx>(
     let by = || By::Signed(decided.by);
     let (epoch, act, at) = (decided.epoch, Some(decided.act), decided.at);
     for operation in operations {
-        match operation.kind.as_str() {
-            "ingest" => {
+        match operation.kind {
+            OperationKind::Ingest => {
                 let entry = event(&ABANDONED, by(), epoch, act, at);
                 fail_operation(rows, operation.id, &abandoned(), &entry).await?;
             }
-            "publish" => {
+            OperationKind::Publish => {
                 let problem = Problem::new(ProblemCode::RecoveryModeEntered)
                     .say("Recovery mode was entered.");
                 let guard = Guard::new().and(Condition::StateIn(vec!["queued", "running"]));

@@ -6,7 +6,6 @@
 use crate::head::AssignmentAt;
 use crate::node_observation::Observation;
 use crate::operation::preflight::{Admission, Causes, NotAdmitted, Standing};
-use crate::plan::Terms;
 use crate::plan::{AnyPlan, Binding};
 use crate::recovery::epoch::ProcessEpoch;
 use crate::recovery::scope::Scope;
@@ -176,13 +175,8 @@ fn shown(facts: &Facts<'_>, observation: &Observation) -> Option<Shown> {
     (known && facts.binding.drift.is_none()).then_some(Shown::Applied)
 }
 
-const fn import_base_digest(binding: &Binding) -> Option<ConfigDigest> {
-    match binding.terms {
-        Terms::Adopt {
-            import_base_digest, ..
-        } => Some(import_base_digest),
-        Terms::ApplyConfig(_) => None,
-    }
+fn import_base_digest(binding: &Binding) -> Option<ConfigDigest> {
+    binding.terms.adopts().map(|adopt| adopt.import_base_digest)
 }
 
 /// The reading an adoption rests on: the one with the highest basis, whatever its

@@ -1,8 +1,8 @@
 use super::*;
 use crate::node_observation::tests::observation;
 use crate::node_observation::{Unread, Values};
-use crate::plan::Plan;
 use crate::plan::tests::{approval, at, binding, epoch};
+use crate::plan::{Adopt, Plan, Terms};
 use crate::recovery::scope::ScopeState;
 use crate::revision::{Revision, TimelineRevision};
 use bronzeward_without::Without;
@@ -35,10 +35,10 @@ struct World {
 /// A drift adoption: the record opened at 4, the plan approved at 2, observed at 10.
 fn drift_adoption() -> World {
     let bound = Binding {
-        terms: Terms::Adopt {
+        terms: Terms::Adopt(Adopt {
             import_base: ImportBaseRevisionId::from_bits(1),
             import_base_digest: ConfigDigest::of(IMPORTED),
-        },
+        }),
         pre_dispatch_digest: ConfigDigest::of(IMPORTED),
         drift: Some(TimelineRevision(4)),
         ..binding()

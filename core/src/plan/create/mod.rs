@@ -9,6 +9,7 @@ use crate::recovery::scope::{Scope, Unaccounted};
 use crate::release::{Applied, RendererRecord, TransitKey};
 use crate::revision::TimelineRevision;
 use crate::time::{DbTime, Span};
+use bronzeward_words::PlanKind;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, EpochId, ImportBaseRevisionId, MachineId, PlanId, ReleaseId,
@@ -30,7 +31,7 @@ const MOST_ATTEMPTS: i64 = 10;
 pub fn in_range<R: Rules>(
     rules: &R,
     requested: &Requested,
-    adopt: bool,
+    kind: PlanKind,
 ) -> Result<(), DurationRefusal> {
     let seconds = [
         ("expiresInSeconds", requested.expires_in, false),
@@ -52,9 +53,9 @@ pub fn in_range<R: Rules>(
         ),
     ];
     let refuse = |member, rule| Err(DurationRefusal { member, rule });
-    for (member, value, apply_only) in seconds {
+    for (member, value, of_sending) in seconds {
         let Some(value) = value else { continue };
-        if adopt && apply_only {
+        if !kind.sends() && of_sending {
             return refuse(member, "is not taken by an adopt plan");
         }
         if !rules.holds(Rule::PlanDurationsInRange, (1..=LONGEST).contains(&value)) {
@@ -62,7 +63,7 @@ pub fn in_range<R: Rules>(
         }
     }
     match requested.max_attempts {
-        Some(_) if adopt => refuse("maxAttempts", "is not taken by an adopt plan"),
+        Some(_) if !kind.sends() => refuse("maxAttempts", "is not taken by an adopt plan"),
         Some(value)
             if !rules.holds(
                 Rule::PlanDurationsInRange,
@@ -169,7 +170,7 @@ struct Bound {
 pub fn create<R: Rules>(
     rules: &R,
     facts: &CreateFacts<'_>,
-    adopt: bool,
+    kind: PlanKind,
     requested: &Requested,
     limits: &PlanLimits,
 ) -> Result<NewPlan, CreateRefusal> {
@@ -180,7 +181,7 @@ pub fn create<R: Rules>(
     if facts.scope.state == crate::recovery::scope::ScopeState::Retired {
         return Err(CreateRefusal::Retired);
     }
-    if !adopt && limits.max_transport == 0 {
+    if kind.sends() && limits.max_transport == 0 {
         return Err(CreateRefusal::NoMaximum);
     }
     let deadlines = deadlines(rules, requested, limits).map_err(CreateRefusal::Duration)?;
@@ -188,11 +189,7 @@ pub fn create<R: Rules>(
         release: facts.release,
         machine: facts.machine,
     })?;
-    let (terms, pre_dispatch_digest) = if adopt {
-        adoption(rules, facts, covered)?
-    } else {
-        application(rules, facts, covered, deadlines)?
-    };
+    let (terms, pre_dispatch_digest) = Terms::decide(rules, kind, facts, covered, deadlines)?;
     let head_revision = facts.assignment_head.and_then(|(_, revision)| revision);
     let current = covered.assignment == head_revision;
     if !rules.holds(Rule::PlanAssignmentCurrent, current) {
@@ -259,60 +256,6 @@ fn deadlines<R: Rules>(
         verification: Span::seconds(verification),
         max_attempts: u8::try_from(attempts).unwrap_or(u8::MAX),
     })
-}
-
-fn application<R: Rules>(
-    rules: &R,
-    facts: &CreateFacts<'_>,
-    covered: &ReleaseMachineFacts,
-    deadlines: Deadlines,
-) -> Result<(Terms, ConfigDigest), CreateRefusal> {
-    let worker = covered.machine_type == MachineType::Worker;
-    if !rules.holds(Rule::PlanWorkersOnly, worker) {
-        return Err(CreateRefusal::UnsupportedTarget);
-    }
-    if !rules.holds(
-        Rule::PlanReleaseIsDesired,
-        facts.desired == Some(facts.release),
-    ) {
-        return Err(CreateRefusal::NotDesired {
-            desired: facts.desired,
-        });
-    }
-    let applied = match facts.applied {
-        Some(applied) => Some(applied.digest),
-        None if rules.holds(Rule::PlanNeedsApplied, false) => None,
-        None => return Err(CreateRefusal::NoApplied),
-    };
-    // With an open drift record the plan is a revert and expects what was observed.
-    let expected = match facts.scope.open_drift {
-        Some(_) => facts.drift_digest.or(applied),
-        None => applied,
-    };
-    Ok((
-        Terms::ApplyConfig(deadlines),
-        expected.unwrap_or(covered.artifact_digest),
-    ))
-}
-
-fn adoption<R: Rules>(
-    rules: &R,
-    facts: &CreateFacts<'_>,
-    covered: &ReleaseMachineFacts,
-) -> Result<(Terms, ConfigDigest), CreateRefusal> {
-    // A new import base, as a file that was sent, is taken from where the machine is.
-    let another = facts
-        .applied_base
-        .is_some_and(|base| base != covered.import_base);
-    let reason = facts.applied.is_none() || facts.scope.open_drift.is_some() || another;
-    if !rules.holds(Rule::AdoptNeedsReason, reason) {
-        return Err(CreateRefusal::NothingToAdopt);
-    }
-    let terms = Terms::Adopt {
-        import_base: covered.import_base,
-        import_base_digest: covered.import_base_digest,
-    };
-    Ok((terms, covered.import_base_digest))
 }
 
 impl NewPlan {

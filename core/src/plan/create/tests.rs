@@ -74,7 +74,7 @@ fn world() -> World {
 fn made<R: Rules>(
     rules: &R,
     world: &World,
-    adopt: bool,
+    kind: PlanKind,
     requested: Requested,
 ) -> Result<Binding, CreateRefusal> {
     let facts = CreateFacts {
@@ -96,7 +96,7 @@ fn made<R: Rules>(
         principal: PrincipalId::from_bits(1),
         role: Role::Publisher,
     };
-    create(rules, &facts, adopt, &requested, &world.limits).map(|terms| {
+    create(rules, &facts, kind, &requested, &world.limits).map(|terms| {
         let now = DbTime::from_seconds(100);
         let plan = terms.bind(PlanId::from_bits(1), by, epoch(), TimelineRevision(1), now);
         Binding::clone(plan.binding())
@@ -105,7 +105,13 @@ fn made<R: Rules>(
 
 #[test]
 fn an_apply_plan_expects_applied_and_takes_the_deployments_defaults() {
-    let bound = made(&Enforced, &world(), false, Requested::default()).unwrap();
+    let bound = made(
+        &Enforced,
+        &world(),
+        PlanKind::ApplyConfig,
+        Requested::default(),
+    )
+    .unwrap();
     assert_eq!(bound.pre_dispatch_digest, ConfigDigest::of(BEFORE));
     assert_eq!(bound.baseline, Some(BaselineRevision(4)));
     assert_eq!(bound.expires_at, DbTime::from_seconds(100 + 86_400));
@@ -121,7 +127,13 @@ fn with_an_open_drift_record_the_plan_is_a_revert_of_what_was_observed() {
         drift_digest: Some(ConfigDigest::of(b"drifted")),
         ..world()
     };
-    let bound = made(&Enforced, &drifted, false, Requested::default()).unwrap();
+    let bound = made(
+        &Enforced,
+        &drifted,
+        PlanKind::ApplyConfig,
+        Requested::default(),
+    )
+    .unwrap();
     assert!(bound.is_revert());
     assert_eq!(bound.drift, Some(TimelineRevision(7)));
     assert_eq!(bound.pre_dispatch_digest, ConfigDigest::of(b"drifted"));
@@ -138,7 +150,7 @@ fn an_adopt_plan_expects_the_import_base_and_any_machine_type() {
         desired: Some(ReleaseId::from_bits(5)),
         ..world()
     };
-    let bound = made(&Enforced, &first, true, Requested::default()).unwrap();
+    let bound = made(&Enforced, &first, PlanKind::Adopt, Requested::default()).unwrap();
     assert_eq!(bound.pre_dispatch_digest, ConfigDigest::of(b"imported"));
     assert_eq!(bound.baseline, None);
     assert_eq!(bound.deadlines(), None);
@@ -184,25 +196,25 @@ fn each_refusal_of_a_plan_refuses_alone() {
     let cases = [
         (
             unaccounted,
-            false,
+            PlanKind::ApplyConfig,
             CreateRefusal::Unaccounted(Unaccounted { machine }),
             Rule::ScopeAccountedFor,
         ),
         (
             other_assignment,
-            false,
+            PlanKind::ApplyConfig,
             CreateRefusal::AssignmentMoved,
             Rule::PlanAssignmentCurrent,
         ),
         (
             control_plane,
-            false,
+            PlanKind::ApplyConfig,
             CreateRefusal::UnsupportedTarget,
             Rule::PlanWorkersOnly,
         ),
         (
             undesired,
-            false,
+            PlanKind::ApplyConfig,
             CreateRefusal::NotDesired {
                 desired: Some(ReleaseId::from_bits(5)),
             },
@@ -210,22 +222,22 @@ fn each_refusal_of_a_plan_refuses_alone() {
         ),
         (
             unapplied,
-            false,
+            PlanKind::ApplyConfig,
             CreateRefusal::NoApplied,
             Rule::PlanNeedsApplied,
         ),
         (
             world(),
-            true,
+            PlanKind::Adopt,
             CreateRefusal::NothingToAdopt,
             Rule::AdoptNeedsReason,
         ),
     ];
-    for (world, adopt, refusal, rule) in cases {
-        let refused = made(&Enforced, &world, adopt, Requested::default());
+    for (world, kind, refusal, rule) in cases {
+        let refused = made(&Enforced, &world, kind, Requested::default());
         assert_eq!(refused, Err(refusal));
         let rules: &'static [Rule] = vec![rule].leak();
-        let control = made(&Without::rules(rules), &world, adopt, Requested::default());
+        let control = made(&Without::rules(rules), &world, kind, Requested::default());
         assert!(control.is_ok(), "{}", rule.name());
     }
     let uncovered = World {
@@ -233,7 +245,12 @@ fn each_refusal_of_a_plan_refuses_alone() {
         ..world()
     };
     assert_eq!(
-        made(&Enforced, &uncovered, false, Requested::default()),
+        made(
+            &Enforced,
+            &uncovered,
+            PlanKind::ApplyConfig,
+            Requested::default()
+        ),
         Err(CreateRefusal::NotCovered {
             release: ReleaseId::from_bits(1),
             machine
@@ -244,27 +261,27 @@ fn each_refusal_of_a_plan_refuses_alone() {
 // covers-part: EaR-PLN-1 (a plan's durations stay in range and within the server's limits)
 #[test]
 fn durations_keep_their_ranges_and_the_deployments_bounds() {
-    let ask = |requested: Requested, adopt| in_range(&Enforced, &requested, adopt);
+    let ask = |requested: Requested, kind| in_range(&Enforced, &requested, kind);
     let none = Requested::default();
-    assert_eq!(ask(none, false), Ok(()));
+    assert_eq!(ask(none, PlanKind::ApplyConfig), Ok(()));
     for value in [1, 604_800] {
         let requested = Requested {
             expires_in: Some(value),
             ..none
         };
-        assert_eq!(ask(requested, true), Ok(()));
+        assert_eq!(ask(requested, PlanKind::Adopt), Ok(()));
     }
     for value in [0, 604_801, -1] {
         let requested = Requested {
             check_validity: Some(value),
             ..none
         };
-        assert!(ask(requested, false).is_err());
+        assert!(ask(requested, PlanKind::ApplyConfig).is_err());
         assert!(
             in_range(
                 &Without::rules(&[Rule::PlanDurationsInRange]),
                 &requested,
-                false
+                PlanKind::ApplyConfig
             )
             .is_ok()
         );
@@ -274,12 +291,12 @@ fn durations_keep_their_ranges_and_the_deployments_bounds() {
             max_attempts: Some(attempts),
             ..none
         };
-        assert!(ask(requested, false).is_err());
+        assert!(ask(requested, PlanKind::ApplyConfig).is_err());
         assert!(
             in_range(
                 &Without::rules(&[Rule::PlanDurationsInRange]),
                 &requested,
-                false
+                PlanKind::ApplyConfig
             )
             .is_ok()
         );
@@ -288,7 +305,7 @@ fn durations_keep_their_ranges_and_the_deployments_bounds() {
         transport_deadline: Some(seconds),
         ..none
     };
-    assert!(ask(transport(5), true).is_err());
+    assert!(ask(transport(5), PlanKind::Adopt).is_err());
     let member = "transportDeadlineSeconds";
     for (requested, rule) in [
         (transport(121), "is above the maximum transport deadline"),
@@ -301,9 +318,12 @@ fn durations_keep_their_ranges_and_the_deployments_bounds() {
         ),
     ] {
         let refusal = CreateRefusal::Duration(DurationRefusal { member, rule });
-        assert_eq!(made(&Enforced, &world(), false, requested), Err(refusal));
+        assert_eq!(
+            made(&Enforced, &world(), PlanKind::ApplyConfig, requested),
+            Err(refusal)
+        );
         let control = Without::rules(&[Rule::PlanTransportBounded]);
-        assert!(made(&control, &world(), false, requested).is_ok());
+        assert!(made(&control, &world(), PlanKind::ApplyConfig, requested).is_ok());
     }
 }
 
@@ -316,11 +336,11 @@ fn a_process_without_a_maximum_transport_deadline_plans_adoptions_alone() {
             transport_deadline,
             ..Requested::default()
         };
-        let refused = made(&Enforced, &world, false, requested);
+        let refused = made(&Enforced, &world, PlanKind::ApplyConfig, requested);
         assert_eq!(refused, Err(CreateRefusal::NoMaximum));
     }
     world.applied = None;
-    assert!(made(&Enforced, &world, true, Requested::default()).is_ok());
+    assert!(made(&Enforced, &world, PlanKind::Adopt, Requested::default()).is_ok());
 }
 
 #[test]

@@ -7,6 +7,7 @@ use bronzeward_engine::ports::store::{
     StoreError, Written,
 };
 use bronzeward_engine::rows::{DraftRow, DraftStateRow};
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{ClusterId, DraftId, OperationId};
 
@@ -80,7 +81,7 @@ impl DraftReads for Session {
             let operations = tables.execution.operations.values(eye);
             let active = operations.filter(|operation| {
                 let row = &operation.row;
-                row.kind == "publish"
+                row.kind == OperationKind::Publish
                     && row.draft.is_some_and(|(of, _)| of == draft)
                     && matches!(row.state.as_str(), "queued" | "running")
             });

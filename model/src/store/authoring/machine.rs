@@ -9,6 +9,7 @@ use bronzeward_engine::ports::store::{
     Paged, StoreError,
 };
 use bronzeward_engine::rows::{MachineRow, MachineStateRow};
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{ClusterId, MachineId};
 use bronzeward_words::name::MachineName;
 
@@ -100,7 +101,7 @@ impl InventoryReads for Session {
             let mut operations = tables.execution.operations.values(eye);
             operations.any(|of| {
                 of.row.cluster == cluster
-                    && of.row.kind == "ingest"
+                    && of.row.kind == OperationKind::Ingest
                     && matches!(of.row.state.as_str(), "running" | "succeeded")
             })
         })

@@ -8,6 +8,7 @@ use bronzeward_engine::ports::store::{
     AdoptionReads, AdoptionWrites, NewAdoption, OperationWrites, StoreError,
 };
 use bronzeward_engine::rows::OperationRow;
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{MachineId, OperationId, PlanId};
 
 use super::Out;
@@ -36,13 +37,13 @@ impl AdoptionReads for Session {
 impl AdoptionWrites for Session {
     async fn insert_adoption(&mut self, new: &NewAdoption) -> Out<()> {
         let bound = &new.binding;
-        let Terms::Adopt { .. } = bound.terms else {
+        let Terms::Adopt(_) = bound.terms else {
             return Err(StoreError::Fault);
         };
         self.statement("insert adoption's operation").await?;
         self.insert_operation_row(OperationRow {
             id: new.operation,
-            kind: "adopt".to_owned(),
+            kind: OperationKind::Adopt,
             state: "completed".to_owned(),
             fence: Some(new.fence.clone()),
             lease_until: None,

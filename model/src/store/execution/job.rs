@@ -11,6 +11,7 @@ use bronzeward_engine::ports::store::{
     Page, Paged, Written,
 };
 use bronzeward_engine::rows::{DraftRow, MachineRow, OperationRow};
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{DraftId, IngestionId, OperationId};
 
 use super::statement::{access, kept, maybe, overfetch, row, satisfies};
@@ -69,7 +70,7 @@ const INDEXES: [Index; 6] = [
     },
     Index {
         name: "operation_active_ingest",
-        holds: |of| of.row.kind == "ingest" && of.row.state == "running",
+        holds: |of| of.row.kind == OperationKind::Ingest && of.row.state == "running",
         same: |one, other| one.draft == other.draft,
     },
 ];
@@ -80,7 +81,8 @@ impl Operation {
     }
 
     fn is_active_publication(&self) -> bool {
-        self.row.kind == "publish" && matches!(self.row.state.as_str(), "queued" | "running")
+        self.row.kind == OperationKind::Publish
+            && matches!(self.row.state.as_str(), "queued" | "running")
     }
 
     fn admits(&self, guard: &Guard, now: DbTime) -> bool {
@@ -98,18 +100,20 @@ impl Operation {
     fn broken(&self) -> Vec<&'static str> {
         let row = &self.row;
         let state = row.state.as_str();
-        let known = match row.kind.as_str() {
-            "publish" => matches!(state, "queued" | "running" | "succeeded" | "failed"),
-            "ingest" => matches!(state, "running" | "succeeded" | "failed"),
-            "adopt" => state == "completed",
+        let known = match row.kind {
+            OperationKind::Publish => {
+                matches!(state, "queued" | "running" | "succeeded" | "failed")
+            }
+            OperationKind::Ingest => matches!(state, "running" | "succeeded" | "failed"),
+            OperationKind::Adopt => state == "completed",
             _ => holds(state) || matches!(state, "completed" | "rejected" | "failed" | "cancelled"),
         };
         let owned = row.fence.is_some() && row.lease_until.is_some();
-        let job = matches!(row.kind.as_str(), "publish" | "ingest");
-        let ended = |kind: &str| row.kind == kind && state == "succeeded";
+        let job = matches!(row.kind, OperationKind::Publish | OperationKind::Ingest);
+        let ended = |kind: OperationKind| row.kind == kind && state == "succeeded";
         let outcome = (!job || (state == "failed") == row.error.is_some())
-            && row.result_release.is_some() == ended("publish")
-            && row.result_import_base.is_some() == ended("ingest");
+            && row.result_release.is_some() == ended(OperationKind::Publish)
+            && row.result_import_base.is_some() == ended(OperationKind::Ingest);
         let checks = [
             (
                 "operation_classification",
@@ -239,7 +243,10 @@ fn matches(filter: &OperationFilter, row: &OperationRow) -> bool {
             .state
             .as_ref()
             .is_none_or(|state| row.state == *state)
-        && filter.kind.as_ref().is_none_or(|kind| row.kind == *kind)
+        && filter
+            .kind
+            .as_ref()
+            .is_none_or(|kind| row.kind.as_str() == kind)
         && filter.cluster.is_none_or(|cluster| row.cluster == cluster)
 }
 
@@ -301,7 +308,7 @@ impl JobReads for Session {
             let mut rows = tables.execution.operations.values(eye);
             let found = rows.find(|of| {
                 of.row.draft == Some((draft, revision))
-                    && of.row.kind == "ingest"
+                    && of.row.kind == OperationKind::Ingest
                     && of.row.state == "running"
             });
             found.map(|of| of.row.clone())
@@ -331,7 +338,7 @@ impl JobWrites for Session {
         self.statement("insert job").await?;
         let mut new = OperationRow {
             id: job.id,
-            kind: "publish".to_owned(),
+            kind: OperationKind::Publish,
             state: "queued".to_owned(),
             fence: None,
             lease_until: None,
@@ -356,7 +363,7 @@ impl JobWrites for Session {
             lease_until,
         } = &job.work
         {
-            new.kind = "ingest".to_owned();
+            new.kind = OperationKind::Ingest;
             new.state = "running".to_owned();
             new.machine = Some(*machine);
             new.claim = Some(*claim);

@@ -13,6 +13,7 @@ use bronzeward_engine::ports::store::{
 };
 use bronzeward_engine::rows::{ClaimRow, MachineRow};
 use bronzeward_machineconfig::secret::generation::GenerationPath;
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{EpochId, IngestionId, MachineId, OperationId};
 
 use super::statement::{Kept, kept, one, owned};
@@ -64,9 +65,9 @@ impl RecoveryReads for Session {
             let operations = tables.execution.operations.values(eye);
             operations
                 .map(|operation| &operation.row)
-                .filter(|row| match row.kind.as_str() {
-                    "publish" => matches!(row.state.as_str(), "queued" | "running"),
-                    "ingest" => row.state == "running",
+                .filter(|row| match row.kind {
+                    OperationKind::Publish => matches!(row.state.as_str(), "queued" | "running"),
+                    OperationKind::Ingest => row.state == "running",
                     _ => false,
                 })
                 .map(|row| row.id)

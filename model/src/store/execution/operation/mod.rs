@@ -204,7 +204,7 @@ impl OperationReads for Session {
     async fn open_operations(&mut self) -> Out<Vec<OperationRow>> {
         self.read("read open operations", |tables, eye| {
             let rows = tables.execution.operations.values(eye);
-            let open = rows.filter(|of| of.row.kind == "apply-config" && of.holds_scope());
+            let open = rows.filter(|of| of.holds_scope());
             open.map(|of| of.row.clone()).collect()
         })
         .await

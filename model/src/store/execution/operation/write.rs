@@ -12,8 +12,8 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{Guard, NewAccounting, OperationWrites, Written};
 use bronzeward_engine::rows::{AppliedRow, MachineRow, MachineStateRow, OperationRow};
-use bronzeward_words::AppliedSource;
 use bronzeward_words::id::{EpochId, MachineId, OperationId, ReleaseId};
+use bronzeward_words::{AppliedSource, OperationKind};
 
 use super::{Answer, AttemptRow, Check, Closed, Drift};
 use crate::pg::session::Session;
@@ -72,7 +72,7 @@ impl OperationWrites for Session {
         self.statement("insert operation").await?;
         self.insert_operation_row(OperationRow {
             id: new.id,
-            kind: "apply-config".to_owned(),
+            kind: OperationKind::ApplyConfig,
             state: OperationState::Committed.as_str().to_owned(),
             fence: Some(new.fence.clone()),
             lease_until: Some(new.lease_until),

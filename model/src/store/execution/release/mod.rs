@@ -233,9 +233,7 @@ impl ReleaseReads for Session {
         self.read("read scope holders", |tables, eye| {
             let rows = tables.execution.operations.values(eye);
             // A retired one is counted as the adapter counts it: by its state.
-            let holding = rows.filter(|of| {
-                of.row.cluster == cluster && of.row.kind == "apply-config" && holds(&of.row.state)
-            });
+            let holding = rows.filter(|of| of.row.cluster == cluster && holds(&of.row.state));
             holding
                 .filter_map(|of| Some((of.row.machine?, of.row.id)))
                 .collect()

@@ -1,0 +1,42 @@
+//! The plan kind `apply-config`: it sends a release's artifact to its machine.
+
+use super::Terms;
+use crate::plan::{CreateFacts, CreateRefusal, Deadlines, ReleaseMachineFacts};
+use bronzeward_words::digest::ConfigDigest;
+use bronzeward_words::rules::{Rule, Rules};
+use bronzeward_words::talos::MachineType;
+
+/// Its terms, and what the node must show before the artifact is sent.
+pub(super) fn terms<R: Rules>(
+    rules: &R,
+    facts: &CreateFacts<'_>,
+    covered: &ReleaseMachineFacts,
+    deadlines: Deadlines,
+) -> Result<(Terms, ConfigDigest), CreateRefusal> {
+    let worker = covered.machine_type == MachineType::Worker;
+    if !rules.holds(Rule::PlanWorkersOnly, worker) {
+        return Err(CreateRefusal::UnsupportedTarget);
+    }
+    if !rules.holds(
+        Rule::PlanReleaseIsDesired,
+        facts.desired == Some(facts.release),
+    ) {
+        return Err(CreateRefusal::NotDesired {
+            desired: facts.desired,
+        });
+    }
+    let applied = match facts.applied {
+        Some(applied) => Some(applied.digest),
+        None if rules.holds(Rule::PlanNeedsApplied, false) => None,
+        None => return Err(CreateRefusal::NoApplied),
+    };
+    // With an open drift record the plan is a revert and expects what was observed.
+    let expected = match facts.scope.open_drift {
+        Some(_) => facts.drift_digest.or(applied),
+        None => applied,
+    };
+    Ok((
+        Terms::ApplyConfig(deadlines),
+        expected.unwrap_or(covered.artifact_digest),
+    ))
+}

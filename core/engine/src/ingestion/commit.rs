@@ -29,7 +29,7 @@ use crate::ports::store::{
     Select, Snapshot, SourceWrites, Store, StoreTx, TimelineWrites, Written,
 };
 use crate::tx::level::{Before, Claims, Start};
-use crate::tx::{Abort, Failure, Kind, OpenTx, Tx, lock_by, transact};
+use crate::tx::{Abort, Failure, Kind, OpenTx, Refusal, Tx, lock_by, transact};
 use crate::world::{Db, RawTx, World};
 use bronzeward_words::id::RevisionId;
 
@@ -70,6 +70,9 @@ pub enum Unwritten {
     Draft(Problem),
 }
 
+impl Refusal for Unwritten {}
+impl Refusal for ClaimRefusal {}
+
 /// A claim and its operation, held and opened at the database's time.
 pub(super) struct Under<T> {
     pub open: OpenTx<T>,
@@ -107,9 +110,7 @@ impl Owned {
         let operations = self.operation.into_iter().collect();
         let (tx, _) = tx.lock_operations(&operations, first).await?;
         let (open, now) = tx.open_at().await?;
-        let Some(row) = claims.pop() else {
-            return open.refuse(ClaimRefusal::Ended).await;
-        };
+        let row = claims.pop().ok_or(ClaimRefusal::Ended)?;
         let claim = claim_of(&row, self.operation)?;
         Ok(Under {
             open,
@@ -135,20 +136,20 @@ impl Owned {
                     .extend(&rules, &self.fence, under.current, under.now, lease)
                 {
                     Ok(claim) => claim,
-                    Err(refused) => return under.open.refuse(refused.reason).await,
+                    Err(refused) => return Err(refused.reason.into()),
                 };
             let until = extended.common().lease_until;
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
             if rows.extend_claim(self.claim, &guard, until).await? == Written::Stale {
-                return under.open.refuse(ClaimRefusal::Ended).await;
+                return Err(ClaimRefusal::Ended.into());
             }
             if let Some(operation) = self.operation {
                 let moved = rows
                     .own_job(operation, &running(), &self.fence, until)
                     .await?;
                 if moved == Written::Stale {
-                    return under.open.refuse(ClaimRefusal::Ended).await;
+                    return Err(ClaimRefusal::Ended.into());
                 }
             }
             under.open.done(())
@@ -200,7 +201,7 @@ impl Owned {
                     .claim
                     .extend(&rules, &self.fence, under.current, under.now, Span::ZERO);
             if let Err(refused) = owns {
-                return under.open.refuse(refused.reason).await;
+                return Err(refused.reason.into());
             }
             if let Some(operation) = self.operation {
                 let entry = event(what, self.by(), under.current, None, under.now);
@@ -226,7 +227,7 @@ impl Owned {
                 .claim
                 .store_payload(&rules, &self.fence, under.current, under.now);
             if let Err(refused) = stored {
-                return under.open.refuse(refused.reason).await;
+                return Err(refused.reason.into());
             }
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
@@ -234,7 +235,7 @@ impl Owned {
                 .stage_claim(self.claim, &guard, payload, digest)
                 .await?;
             if written == Written::Stale {
-                return under.open.refuse(ClaimRefusal::Ended).await;
+                return Err(ClaimRefusal::Ended.into());
             }
             if let Some(operation) = self.operation {
                 let entry = event(&Event::Staged, self.by(), under.current, None, under.now);
@@ -256,7 +257,7 @@ impl Owned {
                 .claim
                 .refuse(&rules, &self.fence, under.current, under.now);
             if let Err(refused) = refused {
-                return under.open.refuse(refused.reason).await;
+                return Err(refused.reason.into());
             }
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
@@ -264,7 +265,7 @@ impl Owned {
                 .end_claim(self.claim, &guard, ClaimEnd::Abandoned)
                 .await?;
             if ended == Written::Stale {
-                return under.open.refuse(ClaimRefusal::Ended).await;
+                return Err(ClaimRefusal::Ended.into());
             }
             if let Some(operation) = self.operation {
                 let failed = Event::Failed {
@@ -320,14 +321,10 @@ impl Owned {
             .lock_machines(&machines, LockMode::KeyShare, None)
             .await?;
         let (mut tx, draft) = tx.lock_draft(target.bound.draft, LockMode::Update).await?;
-        let Some(draft) = draft else {
-            return tx.refuse(Unwritten::Claim(ClaimRefusal::Ended)).await;
-        };
+        let draft = draft.ok_or(Unwritten::Claim(ClaimRefusal::Ended))?;
         let active = tx.rows().active_publication(draft.id).await?;
         let bound = Precondition::Bound(target.bound.revision);
-        if let Err(problem) = writable(&rules, &draft, active, Some(bound)) {
-            return tx.refuse(Unwritten::Draft(problem)).await;
-        }
+        writable(&rules, &draft, active, Some(bound)).map_err(Unwritten::Draft)?;
         let at = tx.rows().now().await?;
         let new = NewImportBase {
             id,
@@ -359,7 +356,7 @@ impl Owned {
             .advance_draft(draft.id, &unmoved(&rules, &draft), token)
             .await?;
         if advanced == Written::Stale {
-            return tx.refuse(Unwritten::Claim(ClaimRefusal::Ended)).await;
+            return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
         }
         let under = self.lock_own(&rules, tx, epoch).await;
         let Under {
@@ -372,7 +369,7 @@ impl Owned {
             Abort::Store(error) => Abort::Store(error),
         })?;
         if let Err(refused) = claim.release(&rules, &self.fence, epoch, now) {
-            return open.refuse(Unwritten::Claim(refused.reason)).await;
+            return Err(Unwritten::Claim(refused.reason).into());
         }
         let guard = owned(&rules, &self.fence, epoch);
         let rows = open.rows();
@@ -380,12 +377,12 @@ impl Owned {
             .end_claim(self.claim, &guard, ClaimEnd::Released(&envelope.taken))
             .await?;
         if released == Written::Stale {
-            return open.refuse(Unwritten::Claim(ClaimRefusal::Ended)).await;
+            return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
         }
         if let Some(operation) = self.operation {
             let end = JobEnd::Ingested(id);
             if rows.finish_job(operation, &running(), &end).await? == Written::Stale {
-                return open.refuse(Unwritten::Claim(ClaimRefusal::Ended)).await;
+                return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
             }
             let ingested = Event::Ingested { import_base: id };
             let entry = event(&ingested, self.by(), epoch, None, now);

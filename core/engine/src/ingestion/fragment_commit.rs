@@ -35,7 +35,7 @@ use crate::request::{
     before_request_problem, epoch_mismatch,
 };
 use crate::tx::level::{InstallationState, Start};
-use crate::tx::{Abort, ActsTx, Ended, Failure, Kind, Tx, lock_by, transact};
+use crate::tx::{Abort, ActsTx, Ended, Failure, Kind, Refusal, Tx, lock_by, transact};
 use crate::world::{RawTx, World};
 use bronzeward_words::id::RevisionId;
 use bronzeward_words::{HeadKind, IngestionSource};
@@ -66,6 +66,8 @@ enum NotClaimed {
     Found(Box<IdempotencyRecord>),
     Problem(Problem),
 }
+
+impl Refusal for (NotClaimed, EpochRead) {}
 
 /// A draft entry's claim: transient, of the request's key.
 fn entry_claim(
@@ -158,27 +160,25 @@ impl<W: World> Requests<'_, W> {
         let refuse = |problem| (NotClaimed::Problem(problem), read);
         let record = tx.peek().idempotency_record(principal, &admitted.key);
         if let Some(record) = record.await? {
-            return tx.refuse((NotClaimed::Found(Box::new(record)), read)).await;
+            return Err((NotClaimed::Found(Box::new(record)), read).into());
         }
         if let Lookup::EpochMismatch { current } =
             look_up(&rules, None, read.epoch, admitted.expected_epoch)
         {
-            return tx.refuse(refuse(epoch_mismatch(current))).await;
+            return Err(refuse(epoch_mismatch(current)).into());
         }
         if !self.db.admits(installation.epoch) {
-            return tx.refuse(refuse(superseded())).await;
+            return Err(refuse(superseded()).into());
         }
         let live = tx.peek().claim_of_key(principal, &admitted.key).await?;
         let (mut tx, row) = tx.lock_draft(draft, LockMode::Share).await?;
         let Some(row) = row else {
             let problem = Problem::not_found("No such draft.");
-            return tx.refuse(refuse(problem)).await;
+            return Err(refuse(problem).into());
         };
         let active = tx.peek().active_publication(draft).await?;
         let if_match = if_match.map(Precondition::IfMatch);
-        if let Err(problem) = writable(&rules, &row, active, if_match) {
-            return tx.refuse(refuse(problem)).await;
-        }
+        writable(&rules, &row, active, if_match).map_err(refuse)?;
         let claims = live.into_iter().collect();
         let (tx, mut claims) = tx.lock_claims(&claims, LockMode::Update).await?;
         let author = BTreeMap::from([(principal, Some(LockMode::KeyShare))]);
@@ -189,7 +189,7 @@ impl<W: World> Requests<'_, W> {
             if !claim.reads_as(&rules, at).is_terminal() {
                 let problem = Problem::conflict("The key's first request is in progress.")
                     .naming("ingestion", held.id);
-                return open.refuse(refuse(problem)).await;
+                return Err(refuse(problem).into());
             }
             let rows = open.rows();
             let ended = rows
@@ -274,13 +274,11 @@ impl<W: World> Requests<'_, W> {
         let tx = held_actor(&rules, tx, admitted).await?;
         let (mut acts, at) = tx.open().lock_acts(&rules).await?;
         let lost = || Problem::internal("The entry's claim ended before it was written.");
-        let Some(held) = claims.pop() else {
-            return acts.refuse(lost()).await;
-        };
+        let held = claims.pop().ok_or_else(lost)?;
         let claim = claim_of(&held, None)?;
         let released = claim.release(&rules, &claimed.fence, installation.epoch, at);
         if released.is_err() {
-            return acts.refuse(lost()).await;
+            return Err(lost().into());
         }
         let new = NewFragment {
             id,
@@ -311,7 +309,7 @@ impl<W: World> Requests<'_, W> {
         let renewed = renewals::write(rows, renewals, new.written, || self.db.mint()).await?;
         let guard = unmoved(&rules, &row);
         if rows.advance_draft(draft, &guard, token).await? == Written::Stale {
-            return acts.refuse(moved()).await;
+            return Err(moved().into());
         }
         let guard = owned(&rules, &claimed.fence, installation.epoch);
         let released = acts
@@ -323,7 +321,7 @@ impl<W: World> Requests<'_, W> {
             )
             .await?;
         if released == Written::Stale {
-            return acts.refuse(lost()).await;
+            return Err(lost().into());
         }
         let update = EntryUpdate {
             draft,
@@ -355,14 +353,12 @@ impl<W: World> Requests<'_, W> {
             let tx = held_actor(&rules, tx, admitted).await?;
             let (mut acts, at) = tx.open().lock_acts(&rules).await?;
             let lost = || Problem::internal("The entry's claim ended before it was refused.");
-            let Some(held) = claims.pop() else {
-                return acts.refuse(lost()).await;
-            };
+            let held = claims.pop().ok_or_else(lost)?;
             let claim = claim_of(&held, None)?;
             if let Err(refused) = claim.refuse(&rules, &claimed.fence, installation.epoch, at) {
                 tracing::info!(ingestion = %claimed.claim, reason = ?refused.reason, "not refused");
                 let problem = Problem::internal("The entry's claim ended before it was refused.");
-                return acts.refuse(problem).await;
+                return Err(problem.into());
             }
             let guard = owned(&rules, &claimed.fence, installation.epoch);
             let ended = acts
@@ -370,7 +366,7 @@ impl<W: World> Requests<'_, W> {
                 .end_claim(claimed.claim, &guard, ClaimEnd::Abandoned)
                 .await?;
             if ended == Written::Stale {
-                return acts.refuse(lost()).await;
+                return Err(lost().into());
             }
             Ok(Settled {
                 acts,

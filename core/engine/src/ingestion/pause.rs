@@ -36,7 +36,7 @@ impl Owned {
                 .pause(&rules, &self.fence, under.current, under.now);
             let until = match paused {
                 Ok(paused) => paused.common.lease_until,
-                Err(refused) => return under.open.refuse(refused.reason).await,
+                Err(refused) => return Err(refused.reason.into()),
             };
             let mut events = Vec::new();
             let guard = owned(&rules, &self.fence, under.current);
@@ -47,7 +47,7 @@ impl Owned {
                         .stage_claim(self.claim, &guard, payload, digest)
                         .await?;
                     if staged == Written::Stale {
-                        return under.open.refuse(ClaimRefusal::Ended).await;
+                        return Err(ClaimRefusal::Ended.into());
                     }
                     events.push(Event::Staged);
                 }
@@ -59,14 +59,14 @@ impl Owned {
             }
             events.push(Event::Paused { generation });
             if rows.pause_claim(self.claim, &guard, until).await? == Written::Stale {
-                return under.open.refuse(ClaimRefusal::Ended).await;
+                return Err(ClaimRefusal::Ended.into());
             }
             if let Some(operation) = self.operation {
                 let moved = rows
                     .own_job(operation, &running(), &self.fence, until)
                     .await?;
                 if moved == Written::Stale {
-                    return under.open.refuse(ClaimRefusal::Ended).await;
+                    return Err(ClaimRefusal::Ended.into());
                 }
                 for what in &events {
                     let entry = event(what, self.by(), under.current, None, under.now);

@@ -138,7 +138,7 @@ impl<W: World> Requests<'_, W> {
     ) -> Result<(ActsTx<RawTx<W>>, OperationId), Abort<Problem>> {
         let rules = self.db.rules();
         if !self.db.admits(epoch) {
-            return tx.refuse(superseded()).await;
+            return Err(superseded().into());
         }
         let operation = tx.peek().operation_of_claim(ingestion).await?;
         let (tx, mut claims) = tx
@@ -146,9 +146,9 @@ impl<W: World> Requests<'_, W> {
             .await?;
         let operations = operation.into_iter().collect();
         let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
-        let Some(row) = claims.pop() else {
-            return tx.refuse(Problem::not_found("No such ingestion.")).await;
-        };
+        let row = claims
+            .pop()
+            .ok_or_else(|| Problem::not_found("No such ingestion."))?;
         let (mut acts, at) = tx.open().lock_acts(&rules).await?;
         let take = Take {
             owner: taker.fence.owner.clone(),
@@ -161,12 +161,12 @@ impl<W: World> Requests<'_, W> {
         let claim = claim_of(&row, operation)?.take_paused(&rules, &take, continues);
         let claim = match claim {
             Ok(claim) => claim.common,
-            Err(refused) => return acts.refuse(claim_conflict(refused.reason)).await,
+            Err(refused) => return Err(claim_conflict(refused.reason).into()),
         };
         // A claim that pauses has an operation: a draft entry's is transient.
         let Some(operation) = operation else {
             let problem = Problem::conflict("The ingestion has no operation.");
-            return acts.refuse(problem).await;
+            return Err(problem.into());
         };
         let seen = Condition::Generation(taker.seen);
         let guard = Guard::new()
@@ -182,12 +182,12 @@ impl<W: World> Requests<'_, W> {
         let taken = rows.take_paused_claim(ingestion, &guard, fence, until, claim.review);
         if taken.await? == Written::Stale {
             let problem = Problem::conflict("The ingestion changed hands.");
-            return acts.refuse(problem).await;
+            return Err(problem.into());
         }
         let own = rows.own_job(operation, &running(), fence, until).await?;
         if own == Written::Stale {
             let problem = Problem::conflict("The ingestion's operation has ended.");
-            return acts.refuse(problem).await;
+            return Err(problem.into());
         }
         let by = By::Signed(admitted.actor.into());
         let entry = event(&asked.event(fence.generation), by, epoch, Some(act), at);

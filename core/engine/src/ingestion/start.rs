@@ -156,33 +156,29 @@ impl<W: World> Requests<'_, W> {
     ) -> Result<ActsTx<RawTx<W>>, Abort<Problem>> {
         let rules = self.db.rules();
         if !self.db.admits(installation.epoch) {
-            return tx.refuse(superseded()).await;
+            return Err(superseded().into());
         }
         let machines = Select::Ids(BTreeSet::from([start.machine]));
         let (tx, mut machines) = tx
             .lock_machines(&machines, LockMode::KeyShare, None)
             .await?;
-        let Some(machine) = machines.pop() else {
-            return tx.refuse(unknown("machine", start.machine)).await;
-        };
+        let machine = machines
+            .pop()
+            .ok_or_else(|| unknown("machine", start.machine))?;
         let (mut tx, draft) = tx.lock_draft(start.draft, LockMode::Share).await?;
-        let Some(draft) = draft else {
-            return tx.refuse(unknown("draft", start.draft)).await;
-        };
+        let draft = draft.ok_or_else(|| unknown("draft", start.draft))?;
         let active = tx.peek().active_publication(start.draft).await?;
         let if_match = start.if_match.map(Precondition::IfMatch);
-        if let Err(problem) = writable(&rules, &draft, active, if_match) {
-            return tx.refuse(problem).await;
-        }
+        writable(&rules, &draft, active, if_match)?;
         if machine.cluster != draft.cluster {
-            return tx.refuse(foreign_machine(start.machine)).await;
+            return Err(foreign_machine(start.machine).into());
         }
         let open_drift = tx.peek().open_drift_revision(start.machine).await?;
         let drift = open_drift.filter(|_| start.kind == IngestionKind::DriftAdoption);
         if start.kind == IngestionKind::DriftAdoption && drift.is_none() {
             let problem = Problem::conflict("The machine has no open drift record.")
                 .naming("machine", start.machine);
-            return tx.refuse(problem).await;
+            return Err(problem.into());
         }
         // The natural key's holder: refused while its claim lives, ended where it is due.
         let bound = BoundDraft {
@@ -205,7 +201,7 @@ impl<W: World> Requests<'_, W> {
             if !held.reads_as(&rules, at).is_terminal() {
                 let problem = Problem::conflict("The draft revision is being ingested.")
                     .naming("operation", operation);
-                return acts.refuse(problem).await;
+                return Err(problem.into());
             }
             let by = By::Signed(admitted.actor.into());
             let entry = event(&ABANDONED, by, installation.epoch, Some(act), at);
@@ -262,12 +258,12 @@ impl<W: World> Requests<'_, W> {
                     .await?;
                 let operations = operation.into_iter().collect();
                 let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
-                let Some(row) = claims.pop() else {
-                    return tx.refuse(Problem::not_found("No such ingestion.")).await;
-                };
+                let row = claims
+                    .pop()
+                    .ok_or_else(|| Problem::not_found("No such ingestion."))?;
                 let (mut acts, at) = tx.open().lock_acts(&rules).await?;
                 if let Err(refused) = claim_of(&row, operation)?.abandon(&rules, at, true) {
-                    return acts.refuse(claim_conflict(refused.reason)).await;
+                    return Err(claim_conflict(refused.reason).into());
                 }
                 let rows = acts.rows();
                 let ended = rows
@@ -275,7 +271,7 @@ impl<W: World> Requests<'_, W> {
                     .await?;
                 if ended == Written::Stale {
                     let problem = Problem::conflict("The ingestion has ended.");
-                    return acts.refuse(problem).await;
+                    return Err(problem.into());
                 }
                 if let Some(operation) = operation {
                     let by = By::Signed(admitted.actor.into());
@@ -316,7 +312,7 @@ impl<W: World> Requests<'_, W> {
             Some(LockMode::Share),
             async |mut tx, installation| {
                 if !self.db.admits(installation.epoch) {
-                    return tx.refuse(superseded()).await;
+                    return Err(superseded().into());
                 }
                 let operation = tx.peek().operation_of_claim(ingestion).await?;
                 let (tx, mut claims) = tx
@@ -324,9 +320,9 @@ impl<W: World> Requests<'_, W> {
                     .await?;
                 let operations = operation.into_iter().collect();
                 let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
-                let Some(row) = claims.pop() else {
-                    return tx.refuse(Problem::not_found("No such ingestion.")).await;
-                };
+                let row = claims
+                    .pop()
+                    .ok_or_else(|| Problem::not_found("No such ingestion."))?;
                 let (mut acts, at) = tx.open().lock_acts(&rules).await?;
                 let take = Take {
                     owner: self.db.process().owner.clone(),
@@ -337,14 +333,11 @@ impl<W: World> Requests<'_, W> {
                 };
                 let taken = match claim_of(&row, operation)?.take_over(&rules, &take) {
                     Ok(taken) => taken,
-                    Err(refused) => return acts.refuse(claim_conflict(refused.reason)).await,
+                    Err(refused) => return Err(claim_conflict(refused.reason).into()),
                 };
                 // A claim that can be taken over has an operation: a draft entry's is transient.
-                let Some(operation) = operation else {
-                    return acts
-                        .refuse(Problem::conflict("The ingestion has no operation."))
-                        .await;
-                };
+                let operation = operation
+                    .ok_or_else(|| Problem::conflict("The ingestion has no operation."))?;
                 let by = By::Signed(admitted.actor.into());
                 let rows = acts.rows();
                 match taken {
@@ -360,12 +353,12 @@ impl<W: World> Requests<'_, W> {
                         let moved = rows.take_over_claim(ingestion, &guard, fence, until);
                         if moved.await? == Written::Stale {
                             let problem = Problem::conflict("The ingestion changed hands.");
-                            return acts.refuse(problem).await;
+                            return Err(problem.into());
                         }
                         let own = rows.own_job(operation, &running(), fence, until).await?;
                         if own == Written::Stale {
                             let problem = Problem::conflict("The ingestion's operation has ended.");
-                            return acts.refuse(problem).await;
+                            return Err(problem.into());
                         }
                         let taken = Event::TakenOver {
                             generation: fence.generation,
@@ -379,7 +372,7 @@ impl<W: World> Requests<'_, W> {
                             .await?;
                         if ended == Written::Stale {
                             let problem = Problem::conflict("The ingestion has ended.");
-                            return acts.refuse(problem).await;
+                            return Err(problem.into());
                         }
                         let failed = Event::Failed {
                             code: ProblemCode::IngestionAbandoned,

@@ -44,18 +44,16 @@ async fn sweep_one<W: World>(
         let operations = operation.into_iter().collect();
         let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
         let (mut open, now) = tx.open_at().await?;
-        let Some(row) = claims.pop() else {
-            return open.refuse(()).await;
-        };
+        let row = claims.pop().ok_or(())?;
         if !claim_of(&row, operation)?.is_due(now) {
-            return open.refuse(()).await;
+            return Err(().into());
         }
         let rows = open.rows();
         let ended = rows
             .end_claim(claim, &unended(), ClaimEnd::Abandoned)
             .await?;
         if ended == Written::Stale {
-            return open.refuse(()).await;
+            return Err(().into());
         }
         if let Some(operation) = operation {
             let by = By::Controller(by.clone());

@@ -108,11 +108,6 @@ impl<T: StoreTx, L> Tx<T, L> {
     pub fn peek(&mut self) -> &mut T {
         &mut self.raw
     }
-
-    /// Refuses, as an error does.
-    pub async fn refuse<V, R>(self, refusal: R) -> Result<V, Abort<R>> {
-        Err(Abort::Refused(refusal))
-    }
 }
 
 impl<T: StoreTx> Tx<T, Draft> {
@@ -348,11 +343,6 @@ impl<T: StoreTx> OpenTx<T> {
     pub fn done<V, R>(self, value: V) -> Result<Ended<T, V>, Abort<R>> {
         Ok(Ended::new(self.raw, value))
     }
-
-    /// Refuses, as an error does.
-    pub async fn refuse<V, R>(self, refusal: R) -> Result<V, Abort<R>> {
-        Err(Abort::Refused(refusal))
-    }
 }
 
 /// A transaction that holds the act-order lock: only writes and the act follow.
@@ -374,9 +364,5 @@ impl<T: StoreTx> ActsTx<T> {
 
     pub fn done<V, R>(self, value: V) -> Result<Ended<T, V>, Abort<R>> {
         Ok(Ended::new(self.raw, value))
-    }
-
-    pub async fn refuse<V, R>(self, refusal: R) -> Result<V, Abort<R>> {
-        Err(Abort::Refused(refusal))
     }
 }

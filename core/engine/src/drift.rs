@@ -5,11 +5,11 @@ use bronzeward_core::node_observation::Observation;
 use bronzeward_core::timeline::Data;
 use bronzeward_words::rules::Rules;
 
-use crate::operation::scene::Log;
 use crate::plan::applied;
 use crate::ports::Alert;
 use crate::ports::store::{StoreError, StoreTx};
 use crate::rows::MachineRow;
+use crate::timeline::Log;
 
 /// Applies an observation to the machine's record, in the transaction that records what it
 /// is evidence of. `held` says whether an operation holds the scope, or took it at or after

@@ -21,5 +21,6 @@ pub mod release;
 pub mod request;
 pub mod rows;
 mod talos_access;
+mod timeline;
 pub mod tx;
 pub mod world;

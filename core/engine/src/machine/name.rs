@@ -2,7 +2,7 @@
 
 use bronzeward_core::act::{ActDraft, Action};
 use bronzeward_core::machine::MachineIdentity;
-use bronzeward_core::principal::{By, Controller};
+use bronzeward_core::principal::Controller;
 use bronzeward_core::problem::Problem;
 use bronzeward_core::timeline::Data;
 use bronzeward_words::id::MachineId;
@@ -10,11 +10,11 @@ use bronzeward_words::name::MachineName;
 
 use crate::ports::node::NodeObservation;
 use crate::ports::store::{
-    InventoryReads, InventoryWrites, LockMode, NewEntry, Snapshot, Standing, StandingReads,
-    TimelineWrites,
+    InventoryReads, InventoryWrites, LockMode, Snapshot, Standing, StandingReads,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::rows::MachineRow;
+use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 
@@ -121,9 +121,9 @@ pub(crate) async fn take_hostname<W: World>(
         };
         let process = db.process();
         let by = Controller::unowned(process.owner.clone(), process.epoch);
-        let epoch = by.epoch;
-        let entry = NewEntry::of(&data, By::Controller(by), epoch, None, at);
-        open.rows().append_entry(machine, &entry).await?;
+        Log::new(open.rows(), machine, &by, at)
+            .append(&data)
+            .await?;
         open.done(())
     });
     match taken.await {

@@ -1,12 +1,12 @@
 //! What a reading showed, recorded beside its entry.
 
 use bronzeward_core::node_observation::{Observation, Started, Unread, Values};
-use bronzeward_core::principal::By;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
 
-use crate::ports::store::{NewEntry, StoreTx};
+use crate::ports::store::StoreTx;
 use crate::rows::MachineRow;
+use crate::timeline::Log;
 use crate::tx::OpenTx;
 
 /// Appends a completion's entry and writes its row, in a transaction that holds the machine
@@ -25,10 +25,8 @@ pub(crate) async fn record_completion<T: StoreTx>(
         access: values.access.clone(),
         unread: unread(values),
     };
-    let by = By::Controller(started.controller.clone());
-    let mut entry = NewEntry::of(&data, by, started.controller.epoch, None, at);
-    entry.plan = started.plan;
-    let revision = open.rows().append_entry(machine.id, &entry).await?;
+    let log = Log::new(open.rows(), machine.id, &started.controller, at);
+    let revision = log.about(started.plan).append(&data).await?;
     let observation = Observation {
         started: started.clone(),
         revision,

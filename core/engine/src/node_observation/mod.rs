@@ -25,14 +25,14 @@ pub use completion::unread;
 
 use crate::drift;
 use crate::machine::name::take_hostname;
-use crate::operation::scene::Log;
 use crate::ports::Alert;
 use crate::ports::node::{Asked, NodeObservation, NodeReader, ReadLimits};
 use crate::ports::provider::ExecutorSecrets;
-use crate::ports::store::{LockMode, NewEntry, StoreTx};
+use crate::ports::store::{LockMode, StoreTx};
 use crate::rows::{MachineRow, OperationRow};
 use crate::talos_access;
 pub use crate::talos_access::Accessed;
+use crate::timeline::Log;
 use crate::tx::{Abort, Failure, Kind, OpenTx, transact};
 use crate::world::{Db, World};
 
@@ -242,10 +242,8 @@ impl<W: World> Observer<W> {
             plan: wanted.plan,
             operation: wanted.operation,
         };
-        let by = By::Controller(controller.clone());
-        let mut entry = NewEntry::of(&data, by, controller.epoch, None, at);
-        entry.plan = wanted.plan;
-        let basis = open.rows().append_entry(machine.id, &entry).await?;
+        let log = Log::new(open.rows(), machine.id, &controller, at);
+        let basis = log.about(wanted.plan).append(&data).await?;
         let assignment = open.rows().assignment_at(machine.id).await?;
         let publication = wanted.purpose == Purpose::Publication;
         let started = Started {

@@ -24,14 +24,15 @@ use bronzeward_words::id::{ImportBaseRevisionId, MachineId, ObservationId, Opera
 use bronzeward_words::rules::{Rule, Rules};
 
 use crate::drift;
-use crate::operation::scene::{Last, Log, scene};
+use crate::operation::scene::{Last, scene};
 use crate::plan::applied;
 use crate::ports::Alert;
 use crate::ports::store::{
-    AdoptionReads, Condition, EntryRow, Guard, LockMode, NewAdoption, NewEntry, ObservationReads,
-    PlanRow, PlanWrites, SourceReads, StoreError, StoreReads, StoreTx, Written,
+    AdoptionReads, Condition, EntryRow, Guard, LockMode, NewAdoption, ObservationReads, PlanRow,
+    PlanWrites, SourceReads, StoreError, StoreReads, StoreTx, Written,
 };
 use crate::rows::MachineRow;
+use crate::timeline::Log;
 use crate::tx::level::Start;
 use crate::tx::{Abort, Committed, Ended, Failure, Kind, Refusal, Tx, transact};
 use crate::world::{Db, RawTx, World};
@@ -199,10 +200,10 @@ async fn write<R: Rules, T: StoreTx>(
     if rows.write_plan_state(&plan, &guard).await? == Written::Stale {
         return Err(AdoptionRefused::NotAdoptable.into());
     }
+    let by = Controller::owning(&record.fence);
+    let mut log = Log::new(rows, machine, &by, record.now).about(binding.id);
     for data in entries(&binding, operation, record.drift, adopted) {
-        let by = By::Controller(Controller::owning(&record.fence));
-        let entry = NewEntry::of(&data, by, record.fence.epoch, None, record.now);
-        rows.append_entry(machine, &entry.about(binding.id)).await?;
+        log.append(&data).await?;
     }
     Ok(())
 }

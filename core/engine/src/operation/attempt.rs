@@ -11,9 +11,10 @@ use bronzeward_words::id::AttemptId;
 use bronzeward_words::rules::Rule;
 
 use crate::operation::scene::{
-    Evidence, Last, Log, Owned, Refused, Scene, facts, own_move, scene, unowned,
+    Evidence, Last, Owned, Refused, Scene, facts, own_move, scene, unowned,
 };
 use crate::ports::store::{ObservationReads, OperationWrites, Written};
+use crate::timeline::Log;
 use crate::tx::level::Start;
 use crate::tx::{Abort, Committed, Ended, Failure, Kind, Tx, transact};
 use crate::world::{Db, RawTx, World};

@@ -4,12 +4,13 @@ use bronzeward_core::fence::Fence;
 use bronzeward_core::node_observation::{AccessVersion, Read};
 use bronzeward_core::operation::preflight::{ArtifactCheck, UseTimeCheck};
 use bronzeward_core::plan::Binding;
-use bronzeward_core::principal::{By, Controller};
+use bronzeward_core::principal::Controller;
 use bronzeward_core::timeline::Data;
 use bronzeward_words::id::OperationId;
 
 use crate::operation::scene::{Refused, unowned};
-use crate::ports::store::{LockMode, NewEntry, OperationWrites, TimelineWrites};
+use crate::ports::store::{LockMode, OperationWrites};
+use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 
@@ -41,9 +42,8 @@ pub async fn record_check<W: World>(
             access: checked.access.clone(),
             artifact: checked.artifact,
         };
-        let by = By::Controller(controller.clone());
-        let entry = NewEntry::of(&data, by, controller.epoch, None, at).about(binding.id);
-        let revision = open.rows().append_entry(machine.id, &entry).await?;
+        let log = Log::new(open.rows(), machine.id, &controller, at);
+        let revision = log.about(binding.id).append(&data).await?;
         let check = UseTimeCheck {
             plan: binding.id,
             controller: controller.clone(),

@@ -13,11 +13,12 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::id::{OperationId, PlanId};
 use bronzeward_words::rules::Rule;
 
-use crate::operation::scene::{Evidence, Last, Log, Owned, Refused, Scene, facts, scene, unowned};
+use crate::operation::scene::{Evidence, Last, Owned, Refused, Scene, facts, scene, unowned};
 use crate::ports::store::{
     AdoptionReads, Condition, ContinuationReads, Guard, ObservationReads, OperationReads,
     OperationWrites, PlanWrites, Written,
 };
+use crate::timeline::Log;
 use crate::tx::level::Start;
 use crate::tx::{Abort, Ended, Failure, Kind, Tx, transact};
 use crate::world::{Db, RawTx, World};

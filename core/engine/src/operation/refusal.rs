@@ -14,9 +14,10 @@ use bronzeward_words::id::PlanId;
 use bronzeward_words::rules::Rule;
 
 use crate::drift;
-use crate::operation::scene::{Evidence, Log, Owned, Refused, own_move, unowned, whole};
+use crate::operation::scene::{Evidence, Owned, Refused, own_move, unowned, whole};
 use crate::ports::Alert;
 use crate::ports::store::{LockMode, Marks, OperationWrites, PlanReads, Written};
+use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 

@@ -6,9 +6,10 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::id::AttemptId;
 use bronzeward_words::rules::{Rule, Rules as _};
 
-use crate::operation::scene::{Log, Owned, Refused, held, own_move};
+use crate::operation::scene::{Owned, Refused, held, own_move};
 use crate::ports::node::ApplyAnswer;
 use crate::ports::store::{LockMode, OperationWrites, Written};
+use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 

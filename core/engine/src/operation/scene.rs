@@ -29,6 +29,7 @@ use crate::ports::store::{
     StoreTx,
 };
 use crate::rows::{ApprovalRow, MachineRow, OperationRow, PrincipalRow};
+use crate::timeline::Log;
 use crate::tx::level::{InstallationState, Machines, Start};
 use crate::tx::{Abort, OpenTx, Refusal, Tx, lock_by};
 use crate::world::{Db, RawTx, World};
@@ -268,17 +269,6 @@ pub(crate) fn own_move<R: Rules>(
     }
 }
 
-/// Appends a machine's entries of one transaction.
-pub(crate) struct Log<'a, T> {
-    pub(crate) rows: &'a mut T,
-    pub(crate) machine: MachineId,
-    /// The plan on whose behalf they are written.
-    pub(crate) plan: Option<PlanId>,
-    pub(crate) by: By,
-    pub(crate) epoch: bronzeward_words::id::EpochId,
-    pub(crate) at: DbTime,
-}
-
 impl<'a, T: StoreTx> Log<'a, T> {
     /// What the owner of a plan's operation appends to its machine's timeline.
     pub(crate) fn owned(
@@ -295,12 +285,6 @@ impl<'a, T: StoreTx> Log<'a, T> {
             epoch,
             at,
         }
-    }
-
-    pub(crate) async fn append(&mut self, data: &Data) -> Result<TimelineRevision, StoreError> {
-        let mut entry = NewEntry::of(data, self.by.clone(), self.epoch, None, self.at);
-        entry.plan = self.plan;
-        self.rows.append_entry(self.machine, &entry).await
     }
 }
 

@@ -24,6 +24,7 @@ use crate::ports::store::{
 use crate::request::acting::Acting;
 use crate::request::{Admitted, Answer, NotDone, Refused as RequestRefused, Rendered, Requests};
 use crate::rows::OperationRow;
+use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, RawTx, World};
 
@@ -69,11 +70,10 @@ pub async fn take_over_lapsed<W: World>(
         if write(&rules, rows, &taken, &taking).await? == Written::Stale {
             return Err(Refused::NotOwner.into());
         }
-        let by = By::Controller(Controller::owning(&taken.common.fence));
+        let by = Controller::owning(&taken.common.fence);
+        let mut log = Log::new(rows, machine, &by, now).about(taken.common.plan);
         for data in entries(&taken, from, seen, None) {
-            let entry = NewEntry::of(&data, by.clone(), installation.epoch, None, now);
-            rows.append_entry(machine, &entry.about(taken.common.plan))
-                .await?;
+            log.append(&data).await?;
         }
         open.done(Owned {
             operation: taken.common.id,

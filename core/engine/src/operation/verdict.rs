@@ -15,10 +15,11 @@ use bronzeward_words::id::ObservationId;
 use bronzeward_words::rules::{Rule, Rules as _};
 
 use crate::drift;
-use crate::operation::scene::{Last, Log, Owned, Refused, Scene, own_move, scene};
+use crate::operation::scene::{Last, Owned, Refused, Scene, own_move, scene};
 use crate::plan::applied;
 use crate::ports::Alert;
 use crate::ports::store::{ObservationReads, OperationWrites, StoreError, StoreTx, Written};
+use crate::timeline::Log;
 use crate::tx::{Abort, Ended, Failure, Kind, Tx, level::Start, transact};
 use crate::world::{Db, RawTx, World};
 

@@ -184,9 +184,11 @@ pub fn named<R: Rules>(
     if kind != AlertKind::DeletionScheduled {
         return Some(dependents);
     }
-    if !rules.enforced(Rule::DeletionToldToAll) {
-        return told.is_empty().then_some(dependents);
-    }
+    let dependents = match told.is_empty() {
+        true => dependents,
+        // A release that came after the first alert is told too.
+        false => rules.when(Rule::DeletionToldToAll, dependents)?,
+    };
     let untold = |release: &ReleaseId| rules.holds(Rule::DeletionToldOnce, !told.contains(release));
     let named: BTreeSet<ReleaseId> = dependents.into_iter().filter(untold).collect();
     (!named.is_empty()).then_some(named)

@@ -124,9 +124,8 @@ pub fn detect<R: Rules>(rules: &R, facts: &Facts<'_>) -> Detection {
     let differs = observed != applied.digest;
     let late_landing = late_landing(rules, facts, observed);
     match (facts.open, differs) {
-        (None, false) => Detection::Nothing,
-        (Some(_), false) if rules.enforced(Rule::DriftReturns) => Detection::Return,
-        (Some(_), false) => Detection::Nothing,
+        (open, false) if rules.holds(Rule::DriftReturns, open.is_none()) => Detection::Nothing,
+        (_, false) => Detection::Return,
         (open, true) => {
             let free = match purpose {
                 Purpose::Drift | Purpose::Evidence => !facts.held_since_basis,
@@ -138,8 +137,7 @@ pub fn detect<R: Rules>(rules: &R, facts: &Facts<'_>) -> Detection {
             if !rules.holds(Rule::DriftScopeFree, free) {
                 return Detection::Nothing;
             }
-            let opens = open.is_none() || !rules.enforced(Rule::DriftOpensOnce);
-            if opens {
+            if rules.holds(Rule::DriftOpensOnce, open.is_none()) {
                 Detection::Open {
                     applied: applied.digest,
                     observed,
@@ -196,8 +194,8 @@ fn late_landing<R: Rules>(
         .attempts
         .iter()
         .any(|attempt| attempt.accounting.is_some());
-    (rules.enforced(Rule::LateLandingLinked) && decided && accounted.artifact == observed)
-        .then_some(accounted.operation)
+    let linked = rules.when(Rule::LateLandingLinked, accounted.operation);
+    linked.filter(|_| decided && accounted.artifact == observed)
 }
 
 #[cfg(test)]

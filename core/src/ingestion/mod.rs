@@ -137,10 +137,10 @@ impl Common {
 
     pub fn next_step<R: Rules>(&self, rules: &R) -> NextStep {
         let pending = self.review == Some(Review::Pending);
-        if pending && rules.enforced(Rule::ClaimPausesForReview) {
-            NextStep::Pause
-        } else {
+        if rules.holds(Rule::ClaimPausesForReview, !pending) {
             NextStep::DraftTransaction
+        } else {
+            NextStep::Pause
         }
     }
 
@@ -273,11 +273,10 @@ impl AnyClaim {
 
     /// The state a read treats it as. The orphan report alone goes by the row.
     pub fn reads_as<R: Rules>(&self, rules: &R, now: DbTime) -> IngestionState {
-        let due = !self.state().is_terminal() && self.common().is_due(now);
-        if due && rules.enforced(Rule::ClaimReadsAbandoned) {
-            IngestionState::Abandoned
-        } else {
+        if rules.holds(Rule::ClaimReadsAbandoned, !self.is_due(now)) {
             self.state()
+        } else {
+            IngestionState::Abandoned
         }
     }
 

@@ -78,8 +78,8 @@ impl AnyClaim {
         now: DbTime,
     ) -> Result<Claim<Paused>, Refused<AnyClaim, ClaimRefusal>> {
         let mut common = self.owned(rules, token, current, now)?;
-        if rules.enforced(Rule::PauseEndsLease) {
-            common.lease_until = now;
+        if let Some(end) = rules.when(Rule::PauseEndsLease, now) {
+            common.lease_until = end;
         }
         common.has_payload = true;
         Ok(common.in_state(Paused))

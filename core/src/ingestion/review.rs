@@ -19,11 +19,11 @@ impl AnyClaim {
                 return Err(Refused::new(other, ClaimRefusal::Ended));
             }
             other @ (AnyClaim::Held(_) | AnyClaim::Resumed(_)) => {
-                if rules.enforced(Rule::ReviewNeedsPause) {
-                    let reason = match other.reads_as(rules, take.now).is_terminal() {
-                        true => ClaimRefusal::Ended,
-                        false => ClaimRefusal::NotPaused,
-                    };
+                let reason = match other.reads_as(rules, take.now).is_terminal() {
+                    true => ClaimRefusal::Ended,
+                    false => ClaimRefusal::NotPaused,
+                };
+                if let Some(reason) = rules.when(Rule::ReviewNeedsPause, reason) {
                     return Err(Refused::new(other, reason));
                 }
                 other.into_common().in_state(Paused)

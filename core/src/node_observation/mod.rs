@@ -274,11 +274,8 @@ impl Observation {
     /// Where it stands among observations: the revision of its *started* entry, so a read
     /// counts as of its beginning.
     pub fn basis<R: Rules>(&self, rules: &R) -> TimelineRevision {
-        if rules.enforced(Rule::BasisIsReadStart) {
-            self.started.basis
-        } else {
-            self.revision
-        }
+        let start = rules.when(Rule::BasisIsReadStart, self.started.basis);
+        start.unwrap_or(self.revision)
     }
 
     /// Whether its read began after an entry.

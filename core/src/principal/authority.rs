@@ -162,13 +162,10 @@ pub fn self_approval<R: Rules>(
         SelfApprovalReason::AuthoredReused => authored(false),
         SelfApprovalReason::OwnedAutomation => owned,
     };
-    // A dropped rule leaves the mark out.
-    if !rules.enforced(Rule::SelfApprovalMarked) {
-        return Vec::new();
-    }
     SelfApprovalReason::ALL
         .into_iter()
         .filter(|reason| holds(*reason))
+        .filter_map(|reason| rules.when(Rule::SelfApprovalMarked, reason))
         .collect()
 }
 

@@ -116,7 +116,7 @@ pub fn coverage<R: Rules>(
     let mut covered = BTreeMap::new();
     for (machine, candidate) in machines.iter().filter(|(_, it)| !it.retired) {
         let untouched = candidate.draft_base.is_none() && !candidate.assignment_changed;
-        if untouched && !rules.enforced(Rule::ReleaseCoversCluster) {
+        if untouched && rules.when(Rule::ReleaseCoversCluster, machine).is_none() {
             continue;
         }
         let base = candidate.draft_base.or(candidate.applied_base);
@@ -298,10 +298,9 @@ pub fn existing_release<R: Rules>(
     existing: Option<(ReleaseId, bool)>,
     succeeded_with: Option<ReleaseId>,
 ) -> ExistingRelease {
-    match existing {
+    // A dropped rule passes the natural key over, and the index behind it refuses.
+    match rules.when(Rule::OneReleasePerRevision, existing).flatten() {
         None => ExistingRelease::Absent,
-        // A dropped rule passes the natural key over, and the index behind it refuses.
-        Some(_) if !rules.enforced(Rule::OneReleasePerRevision) => ExistingRelease::Absent,
         Some((release, false)) => ExistingRelease::Differs(release),
         Some((release, true)) if succeeded_with == Some(release) => ExistingRelease::Done(release),
         Some((release, true)) => ExistingRelease::Finish(release),

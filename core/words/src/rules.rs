@@ -25,8 +25,13 @@ pub enum Carrier {
 pub trait Rules: Copy + Send + Sync + 'static {
     fn holds(&self, rule: Rule, condition: bool) -> bool;
 
-    /// Whether the rule is in force at all: a guard's condition or a lock of a dropped
-    /// rule is left out, and this is how its builder knows.
+    /// What the rule adds: a lock, a guard's condition, a step. A dropped rule leaves it out.
+    fn when<T>(&self, rule: Rule, what: T) -> Option<T> {
+        (!self.holds(rule, false)).then_some(what)
+    }
+
+    /// For a rule whose absence takes code of its own, which production never runs. Ask
+    /// [`Rules::holds`] or [`Rules::when`] wherever leaving something out is enough.
     fn enforced(&self, rule: Rule) -> bool {
         !self.holds(rule, false)
     }
@@ -719,7 +724,7 @@ mod tests {
         for rule in Rule::all() {
             assert!(Enforced.holds(*rule, true));
             assert!(!Enforced.holds(*rule, false));
-            assert!(Enforced.enforced(*rule));
+            assert_eq!(Enforced.when(*rule, 1), Some(1));
         }
     }
 

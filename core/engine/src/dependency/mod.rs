@@ -106,8 +106,8 @@ impl<W: World> Monitor<W> {
 
     /// How long this process may stand still with what others wait for.
     fn holder(&self) -> Option<Duration> {
-        let ends = self.db.rules().enforced(Rule::MonitorHolderEnds);
-        ends.then_some(self.settings.holder)
+        let rules = self.db.rules();
+        rules.when(Rule::MonitorHolderEnds, self.settings.holder)
     }
 
     fn patience(&self) -> Patience {

@@ -111,15 +111,17 @@ impl<W: World> Monitor<W> {
     /// One version, from the hold on it to its release. An older answer never follows a newer
     /// one: who asks holds the version, and the answer is recorded on the session that does.
     async fn take(&self, on: &RawSession<W>, row: &DependencyRow) -> Result<Taken, ()> {
-        let held = self.db.rules().enforced(Rule::DependencyHeld);
-        if held && !on.try_hold(row.id).await.map_err(drop)? {
+        let held = self.db.rules().when(Rule::DependencyHeld, row.id);
+        if let Some(id) = held
+            && !on.try_hold(id).await.map_err(drop)?
+        {
             return Ok(Taken::Elsewhere);
         }
         let observed_from = on.clock().await.map_err(drop)?;
         let seen = self.ask(row, observed_from).await;
         let alerted = self.record(on, row, &seen).await?;
-        if held {
-            on.let_go(row.id).await.map_err(drop)?;
+        if let Some(id) = held {
+            on.let_go(id).await.map_err(drop)?;
         }
         Ok(Taken::Recorded { alerted })
     }

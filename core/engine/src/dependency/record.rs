@@ -10,7 +10,7 @@ use bronzeward_words::rules::{Rule, Rules};
 use super::Monitor;
 use crate::ports::store::{
     AlertRow, AlertSubject, Dependency, DependencyAlert, DependencyRow, DependencyWrites, LockMode,
-    Locks, MonitorStep, Page, Store, StoreError, StoreTx,
+    MonitorStep, Page, Store, StoreError, StoreTx,
 };
 use crate::tx::level::Start;
 use crate::tx::{Abort, Ended, Failure, Kind, OpenTx, Tx, lock_by, transact};
@@ -24,9 +24,9 @@ impl<W: World> Monitor<W> {
         row: &DependencyRow,
         seen: &Seen,
     ) -> Result<bool, ()> {
-        let recorded = match self.db.rules().enforced(Rule::RecordedByHolder) {
-            true => self.recorded(on, row, seen).await,
-            false => self.recorded(self.db.store(), row, seen).await,
+        let recorded = match self.db.rules().when(Rule::RecordedByHolder, on) {
+            Some(on) => self.recorded(on, row, seen).await,
+            None => self.recorded(self.db.store(), row, seen).await,
         };
         recorded.map_err(|failure| {
             tracing::warn!(
@@ -73,8 +73,8 @@ impl<W: World> Monitor<W> {
         };
         let rows = open.rows();
         rows.record_status(row.id, &status).await?;
-        if rules.enforced(Rule::ProgressByVersion) {
-            rows.advance_monitor(MonitorStep::Recorded(at)).await?;
+        if let Some(step) = rules.when(Rule::ProgressByVersion, MonitorStep::Recorded(at)) {
+            rows.advance_monitor(step).await?;
         }
         open.done(alerted)
     }
@@ -85,13 +85,8 @@ impl<W: World> Monitor<W> {
         tx: Tx<RawTx<W>, L>,
     ) -> Result<(OpenTx<RawTx<W>>, DbTime), StoreError> {
         let (mut open, at) = tx.open_at().await?;
-        match self.db.rules().enforced(Rule::TimeAfterLastLock) {
-            true => Ok((open, at)),
-            false => {
-                let began = open.rows().began().await?;
-                Ok((open, began))
-            }
-        }
+        let at = open.time(&self.db.rules(), at).await?;
+        Ok((open, at))
     }
 
     /// Raises an alert about a version; false where it would name nobody anew.

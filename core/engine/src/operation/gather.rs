@@ -101,8 +101,8 @@ impl<W: World> Controller<W> {
     /// Where a plan's readings and its request go: its bound route, whatever the machine's
     /// endpoint is by now.
     fn route(&self, binding: &Binding) -> Option<Endpoint> {
-        let bound = self.parts.db.rules().enforced(Rule::BoundRouteDialled);
-        bound.then_some(binding.route)
+        let rules = self.parts.db.rules();
+        rules.when(Rule::BoundRouteDialled, binding.route)
     }
 
     /// A reading of the machine by its operation's bound route, recorded for `purpose`. With

@@ -17,16 +17,13 @@ use bronzeward_core::principal::{By, Controller};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::recovery::scope::Scope;
-use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
-use bronzeward_core::timeline::Data;
 use bronzeward_words::id::{ClusterId, MachineId, OperationId, PlanId};
 use bronzeward_words::rules::{Rule, Rules};
 
 use crate::plan::{applied, assignment_at, scope};
 use crate::ports::store::{
-    Condition, Guard, LockMode, Marks, NewEntry, PlanReads, PlanRow, StoreError, StoreReads,
-    StoreTx,
+    Condition, Guard, LockMode, Marks, PlanReads, PlanRow, StoreError, StoreReads, StoreTx,
 };
 use crate::rows::{ApprovalRow, MachineRow, OperationRow, PrincipalRow};
 use crate::timeline::Log;
@@ -146,7 +143,7 @@ pub(crate) async fn scene<W: World>(
     let mode = lock_by(&rules, Rule::PlanStateLock, LockMode::Update);
     let (tx, _) = tx.lock_plan_states(&BTreeSet::from([plan]), mode).await?;
     let (mut open, now, held) = match last {
-        Last::Rollout if rules.enforced(Rule::RolloutLock) => {
+        Last::Rollout if lock_by(&rules, Rule::RolloutLock, LockMode::Update).is_some() => {
             let tx = tx.lock_rollout(machine.cluster).await?;
             let (open, now) = tx.open_at().await?;
             (open, now, None)
@@ -262,7 +259,7 @@ pub(crate) fn own_move<R: Rules>(
     from: OperationState,
 ) -> Guard {
     let guard = Guard::new().and(Condition::StateIn(vec![from.as_str()]));
-    if rules.enforced(rule) {
+    if let Some(token) = rules.when(rule, token) {
         guard.fenced(rules, token, current)
     } else {
         guard

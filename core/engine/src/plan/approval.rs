@@ -221,7 +221,7 @@ fn approve<R: bronzeward_words::rules::Rules>(
 ) -> Result<Plan<bronzeward_core::plan::Approved>, Box<Problem>> {
     let plan = approval.plan;
     // Without the rule the plan is taken as it is stored, not as it reads.
-    let read = if rules.enforced(Rule::ApprovedUnexpired) {
+    let read = if let Some(at) = rules.when(Rule::ApprovedUnexpired, at) {
         row.plan.read_at(at, row.approver_revoked_at).plan
     } else {
         row.plan

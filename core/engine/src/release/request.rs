@@ -45,7 +45,7 @@ impl<W: World> Requests<'_, W> {
                 return Err(empty_draft(draft).into());
             }
             let active = tx.peek().active_publication(draft).await?;
-            let active = active.filter(|_| rules.enforced(Rule::ActivePublicationAnswers));
+            let active = rules.when(Rule::ActivePublicationAnswers, active).flatten();
             // The request's record refers to the job that it is answered with, whose owner may
             // hold it: that wait comes before the act-order lock. It may have
             // ended meanwhile.

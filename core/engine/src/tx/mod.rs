@@ -70,7 +70,7 @@ fn held<R>(rows: Vec<R>) -> Vec<Held<R>> {
 
 /// The lock mode a rule asks for, or none when that rule is dropped.
 pub fn lock_by(rules: &impl Rules, rule: Rule, mode: LockMode) -> Option<LockMode> {
-    rules.enforced(rule).then_some(mode)
+    rules.when(rule, mode)
 }
 
 impl<T: StoreTx> Tx<T, Start> {
@@ -325,18 +325,28 @@ impl<T: StoreTx> OpenTx<T> {
         &mut self.raw
     }
 
-    /// The act-order lock, the last wait of a request's transaction; the time is the only
-    /// source of a rule-4 time in a request.
+    /// The act-order lock, the last wait of a request's transaction; a request compares and
+    /// records no other time than this one.
     pub async fn lock_acts(
         mut self,
         rules: &impl Rules,
     ) -> Result<(ActsTx<T>, DbTime), StoreError> {
-        let ordered = rules.enforced(Rule::ActOrderLock);
-        let mut at = self.raw.lock_acts(ordered).await?;
-        if !rules.enforced(Rule::TimeAfterLastLock) {
-            at = self.raw.began().await?;
-        }
+        let lock = lock_by(rules, Rule::ActOrderLock, LockMode::Update);
+        let at = self.raw.lock_acts(lock.is_some()).await?;
+        let at = self.time(rules, at).await?;
         Ok((ActsTx { raw: self.raw, at }, at))
+    }
+
+    /// The time that decides: the one read after the last lock, not that of the beginning.
+    pub(crate) async fn time(
+        &mut self,
+        rules: &impl Rules,
+        after_locks: DbTime,
+    ) -> Result<DbTime, StoreError> {
+        match rules.when(Rule::TimeAfterLastLock, after_locks) {
+            Some(at) => Ok(at),
+            None => self.raw.began().await,
+        }
     }
 
     /// Ends the body; [`transact`] commits.

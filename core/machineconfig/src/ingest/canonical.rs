@@ -70,7 +70,7 @@ pub fn marked<R: Rules>(
     let Some(staged) = &input.before.encoding else {
         return Ok(None);
     };
-    if named.is_empty() || !rules.enforced(Rule::MarkInEncoding) {
+    if rules.holds(Rule::MarkInEncoding, named.is_empty()) {
         return Ok(Some(staged.clone()));
     }
     let Some(mut tree) = read(dialogue, &Plaintext::new(staged.document.clone()))? else {

@@ -210,12 +210,10 @@ impl Standing<'_> {
 /// immutable release's and the binding's own; what can move is compared.
 fn binding<R: Rules>(rules: &R, facts: &Facts<'_>) -> Vec<PreflightCause> {
     let bound = facts.binding;
-    let desired = facts.current.desired == bound.desired;
-    let desired = match facts.stage {
-        Stage::Commitment { .. } => desired,
-        // A publication after the commitment leaves the operation alone.
-        Stage::Attempt { .. } => desired || rules.enforced(Rule::AttemptKeepsDesired),
-    };
+    // A publication after the commitment leaves the operation alone.
+    let commits = matches!(facts.stage, Stage::Commitment { .. });
+    let compared = rules.holds(Rule::AttemptKeepsDesired, commits);
+    let desired = !compared || facts.current.desired == bound.desired;
     let mut causes = Causes::under(rules);
     causes.ask(
         Rule::AssignmentUnchanged,

@@ -186,13 +186,12 @@ fn relied_on<'a, R: Rules>(
     facts: &Facts<'a>,
     latest: Option<&'a Observation>,
 ) -> Option<&'a Observation> {
-    if rules.enforced(Rule::AdoptionHighestBasis) {
-        return latest;
-    }
+    let highest = |one: &Observation| latest == Some(one);
     let wanted = import_base_digest(facts.binding);
     facts
         .observations
         .iter()
+        .filter(|observation| rules.holds(Rule::AdoptionHighestBasis, highest(observation)))
         .filter(|observation| observation.digest() == wanted)
         .max_by_key(|observation| observation.basis(rules))
         .or(latest)

@@ -150,7 +150,7 @@ pub fn admit<R: Rules>(
     if presented.id != stored.id || !stored.digest.is(&presented.digest()) {
         return Err(TokenRefusal::Unknown);
     }
-    let denied = rules.enforced(Rule::DeniedSubjects) && owner.denied;
+    let denied = !rules.holds(Rule::DeniedSubjects, !owner.denied);
     if owner.revoked || denied {
         return Err(TokenRefusal::IdentityRevoked);
     }
@@ -211,13 +211,13 @@ pub fn issue<R: Rules>(rules: &R, facts: &IssueFacts<'_>) -> Result<DbTime, Issu
     if facts.owner.revoked {
         return Err(IssueRefusal::IdentityRevoked);
     }
-    if rules.enforced(Rule::DeniedSubjects) && facts.owner.denied {
+    if !rules.holds(Rule::DeniedSubjects, !facts.owner.denied) {
         return Err(IssueRefusal::Denied);
     }
     if facts.humans.revoked {
         return Err(IssueRefusal::HumanRevoked);
     }
-    if rules.enforced(Rule::DeniedSubjects) && facts.humans.denied {
+    if !rules.holds(Rule::DeniedSubjects, !facts.humans.denied) {
         return Err(IssueRefusal::HumanDenied);
     }
     Ok(facts.now + Span::seconds(days * 86_400))

@@ -271,9 +271,8 @@ impl Scope {
         marked_for: Option<ReleaseId>,
         desired: Option<ReleaseId>,
     ) -> Result<ScopeState, ScopeRefusal> {
-        if self.state == ScopeState::PreRestoreUnaccounted
-            && rules.enforced(Rule::ReleaseNeedsReady)
-        {
+        let accounted = self.state != ScopeState::PreRestoreUnaccounted;
+        if !rules.holds(Rule::ReleaseNeedsReady, accounted) {
             return Err(ScopeRefusal::Unaccounted);
         }
         if !rules.holds(Rule::ReleaseNeedsReady, self.state == ScopeState::Ready) {

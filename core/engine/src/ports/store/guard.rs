@@ -43,9 +43,7 @@ impl Guard {
     /// Adds a condition that carries `rule`; a dropped rule leaves it out.
     #[must_use]
     pub fn when(mut self, rules: &impl Rules, rule: Rule, condition: Condition) -> Self {
-        if rules.enforced(rule) {
-            self.conditions.push(condition);
-        }
+        self.conditions.extend(rules.when(rule, condition));
         self
     }
 

@@ -245,7 +245,7 @@ impl<W: World> Tokens<'_, W> {
             if by.revoked {
                 return Err(Refusal::HumanRevoked.into());
             }
-            if rules.enforced(Rule::DeniedSubjects) && by.denied {
+            if !rules.holds(Rule::DeniedSubjects, !by.denied) {
                 return Err(Refusal::HumanDenied.into());
             }
             let seen = row.token.ok_or(Refusal::NoToken)?;

@@ -12,6 +12,7 @@ use bronzeward_core::principal::Actor;
 use bronzeward_core::problem::Problem;
 use bronzeward_core::request::Fingerprint;
 use bronzeward_core::revision::Etag;
+use bronzeward_engine::ports::Notifier;
 use bronzeward_engine::ports::store::{Order, Page, Paged, Snapshot, Store, StoreError};
 use bronzeward_engine::principal::authenticate::Authenticated;
 use bronzeward_engine::request::fingerprints::Fingerprints;
@@ -298,8 +299,12 @@ impl<'a, W: World, E: Endpoint> Call<'a, W, E> {
         Reply::to(self.request)
     }
 
-    /// Answers a write from what its transaction rendered, now or earlier.
+    /// Answers a write from what its transaction rendered, now or earlier, and wakes the worker
+    /// that goes on from its act.
     pub fn answer(&self, answer: Answer) -> Answered<E> {
+        if let Some(worker) = self.route.action.and_then(|action| action.wake) {
+            self.app.notifier.wake(worker);
+        }
         self.reads.report(answer.read);
         Answered::stored(answer)
     }

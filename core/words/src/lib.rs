@@ -1,5 +1,6 @@
 //! The words that every other crate shares: identifiers, digests, names, and the safety rules.
 
+mod acts;
 pub mod canonical;
 pub mod digest;
 pub mod id;
@@ -10,6 +11,7 @@ pub mod talos;
 mod timeline;
 mod words;
 
+pub use acts::{Action, Wake};
 pub use preflight::{PreflightCause, PreflightCheck};
 pub use timeline::{EventKind, JobEventKind, TimelineKind};
 pub use words::*;

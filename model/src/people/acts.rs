@@ -16,32 +16,24 @@ use bronzeward_engine::machine::{ClusterInput, MachineInput};
 use bronzeward_engine::operation::accounting::AccountingInput;
 use bronzeward_engine::plan::approval::Named;
 use bronzeward_engine::plan::{PlanInput, Planner};
-use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_machineconfig::secret::Unresolved;
 use bronzeward_machineconfig::text::path::Path;
-use bronzeward_words::Layer;
-use bronzeward_words::Role;
 use bronzeward_words::id::{
     AttemptId, ClusterId, DraftId, FragmentRevisionId, IngestionId, MachineId, ObservationId,
     OperationId, PlanId, PrincipalId, ReleaseId,
 };
 use bronzeward_words::name::Name;
+use bronzeward_words::{Action, Layer};
 use bronzeward_words::{IngestionKind, Staging};
 use bronzeward_words::{IngestionSource, PlanKind};
 
 use super::hand::{Ended, Hand, Route, Served, accepted, requests, said};
 use crate::server::{LEASE, PLANS, SETTLE_FLOOR, Server};
 
-pub(super) const AUTHORS: &[Role] = &[Role::Author];
-const PUBLISHERS: &[Role] = &[Role::Publisher];
-pub(super) const APPROVERS: &[Role] = &[Role::Approver];
-pub(super) const RECOVERY: &[Role] = &[Role::RecoveryAdmin];
-
-pub(super) const fn route(name: &'static str, roles: &'static [Role], human_only: bool) -> Route {
+pub(super) const fn route(name: &'static str, action: Action) -> Route {
     Route {
         name,
-        roles,
-        human_only,
+        action,
         served: Served::AfterEntry,
         if_match: None,
     }
@@ -88,7 +80,7 @@ impl Hand {
     pub async fn create_cluster(&self, input: ClusterInput) -> Ended {
         let text = input.name.clone();
         self.ask(
-            route("create cluster", AUTHORS, true),
+            route("create cluster", Action::CLUSTER_CREATED),
             &text,
             move |server, admitted| {
                 let input = input.clone();
@@ -106,7 +98,7 @@ impl Hand {
     pub async fn create_machine(&self, input: MachineInput) -> Ended {
         let text = format!("{}", input.endpoint);
         self.ask(
-            route("create machine", AUTHORS, true),
+            route("create machine", Action::MACHINE_CREATED),
             &text,
             move |server, admitted| {
                 let input = input.clone();
@@ -129,7 +121,7 @@ impl Hand {
     /// The same; `text` is what makes the request itself.
     pub async fn open_draft_with(&self, cluster: ClusterId, text: &str) -> Ended {
         self.ask(
-            route("open draft", AUTHORS, false),
+            route("open draft", Action::DRAFT_CREATED),
             text,
             move |server, admitted| {
                 Box::pin(async move {
@@ -145,7 +137,7 @@ impl Hand {
 
     pub async fn discard_draft(&self, draft: DraftId, etag: Etag) -> Ended {
         self.ask(
-            on(etag, route("discard draft", AUTHORS, false)),
+            on(etag, route("discard draft", Action::DRAFT_DISCARDED)),
             &format!("{draft} {etag}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -167,7 +159,7 @@ impl Hand {
         text: String,
     ) -> Ended {
         self.ask(
-            on(etag, route("put fragment", AUTHORS, false)),
+            on(etag, route("put fragment", Action::DRAFT_UPDATED)),
             &format!("{draft} {etag} {name} {text}"),
             move |server, admitted| {
                 let put = FragmentPut {
@@ -198,7 +190,7 @@ impl Hand {
 
     async fn propose(&self, draft: DraftId, etag: Etag, proposal: Proposal, text: String) -> Ended {
         self.ask(
-            on(etag, route("propose", AUTHORS, false)),
+            on(etag, route("propose", Action::DRAFT_UPDATED)),
             &format!("{draft} {etag} {text}"),
             move |server, admitted| {
                 let proposal = proposal.clone();
@@ -242,7 +234,7 @@ impl Hand {
     pub async fn import(&self, start: IngestionStart, marks: Vec<Path>) -> Ended {
         let route = Route {
             if_match: start.if_match,
-            ..route("import", AUTHORS, true)
+            ..route("import", Action::INGESTION_STARTED)
         };
         self.ask(route, &format!("{start:?}"), move |server, admitted| {
             let marks = marks.clone();
@@ -274,7 +266,7 @@ impl Hand {
 
     pub async fn take_over_ingestion(&self, ingestion: IngestionId) -> Ended {
         self.ask(
-            route("take over ingestion", AUTHORS, true),
+            route("take over ingestion", Action::INGESTION_TAKEN_OVER),
             &format!("{ingestion}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -297,7 +289,7 @@ impl Hand {
 
     pub async fn abandon_ingestion(&self, ingestion: IngestionId) -> Ended {
         self.ask(
-            route("abandon ingestion", AUTHORS, true),
+            route("abandon ingestion", Action::INGESTION_ABANDONED),
             &format!("{ingestion}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -313,16 +305,14 @@ impl Hand {
 
     pub async fn publish(&self, draft: DraftId, etag: Etag) -> Ended {
         self.ask(
-            on(etag, route("publish", PUBLISHERS, false)),
+            on(etag, route("publish", Action::PUBLICATION_REQUESTED)),
             &format!("{draft} {etag}"),
             move |server, admitted| {
                 Box::pin(async move {
                     let asked = requests(&server);
                     let published =
                         asked.publish_draft(&admitted, draft, Some(etag), |row| accepted(row.id));
-                    let answer = published.await?;
-                    server.notifier.wake(Wake::Publication);
-                    Ok(answer)
+                    published.await
                 })
             },
         )
@@ -344,7 +334,7 @@ impl Hand {
     /// A plan with lengths of its own; `text` is what makes the request itself.
     pub async fn plan_with(&self, input: PlanInput, text: &str) -> Ended {
         self.ask(
-            normally(route("plan", PUBLISHERS, false)),
+            normally(route("plan", Action::PLAN_CREATED)),
             text,
             move |server, admitted| {
                 let input = input.clone();
@@ -365,16 +355,14 @@ impl Hand {
 
     pub async fn approve(&self, plan: PlanId) -> Ended {
         self.ask(
-            normally(route("approve", APPROVERS, true)),
+            normally(route("approve", Action::PLAN_APPROVED)),
             &format!("{plan}"),
             move |server, admitted| {
                 Box::pin(async move {
                     let asked = requests(&server);
                     let approved =
                         asked.approve_plan(&admitted, plan, |approval| said(approval.id));
-                    let answer = approved.await?;
-                    server.notifier.wake(Wake::Dispatch);
-                    Ok(answer)
+                    approved.await
                 })
             },
         )
@@ -383,7 +371,7 @@ impl Hand {
 
     pub async fn revoke_identity(&self, identity: PrincipalId) -> Ended {
         self.ask(
-            route("revoke identity", RECOVERY, true),
+            route("revoke identity", Action::IDENTITY_REVOKED),
             &format!("{identity}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -406,7 +394,7 @@ impl Hand {
 
     pub async fn take_over_operation(&self, operation: OperationId, seen: Generation) -> Ended {
         self.ask(
-            route("take over operation", RECOVERY, true),
+            route("take over operation", Action::OPERATION_TAKEN_OVER),
             &format!("{operation} {}", seen.0),
             move |server, admitted| {
                 Box::pin(async move {
@@ -419,9 +407,7 @@ impl Hand {
                         Some(LEASE),
                         |taken| said(taken.operation.id),
                     );
-                    let answer = taken.await?;
-                    server.notifier.wake(Wake::Dispatch);
-                    Ok(answer)
+                    taken.await
                 })
             },
         )
@@ -458,7 +444,7 @@ impl Hand {
             ..
         } = input;
         self.ask(
-            route("account", RECOVERY, true),
+            route("account", Action::ATTEMPT_ACCOUNTED),
             &format!("{attempt} {start} {end}"),
             move |server: Arc<Server>, admitted| {
                 let input = input.clone();
@@ -467,9 +453,7 @@ impl Hand {
                     let accounted = asked.account_attempt(&admitted, &input, SETTLE_FLOOR, |row| {
                         said(row.operation.id)
                     });
-                    let answer = accounted.await?;
-                    server.notifier.wake(Wake::Dispatch);
-                    Ok(answer)
+                    accounted.await
                 })
             },
         )

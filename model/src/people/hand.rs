@@ -15,11 +15,12 @@ use bronzeward_core::recovery::StartMode;
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_core::revision::Etag;
 use bronzeward_core::time::Span;
+use bronzeward_engine::ports::Notifier;
 use bronzeward_engine::principal::authenticate::{Authenticator, NotAuthenticated};
 use bronzeward_engine::request::{Admitted, Answer, Refused, Rendered, Requests};
-use bronzeward_words::Role;
 use bronzeward_words::id::{EpochId, OperationId, RequestId};
 use bronzeward_words::rules::Rules;
+use bronzeward_words::{Action, Role};
 
 use super::view::View;
 use crate::call::{call, send};
@@ -42,8 +43,7 @@ pub struct Person {
 #[derive(Clone, Copy, Debug)]
 pub struct Route {
     pub name: &'static str,
-    pub roles: &'static [Role],
-    pub human_only: bool,
+    pub action: Action,
     pub served: Served,
     /// The revision that the request names.
     pub if_match: Option<Etag>,
@@ -359,9 +359,15 @@ impl Asked {
             NotAuthenticated::Revoked => Problem::new(ProblemCode::IdentityRevoked).into(),
             NotAuthenticated::Unavailable(problem) => problem.into(),
         })?;
-        let route = self.route;
-        let role = authorise(&rules, who.kind, &who.roles, route.roles, route.human_only)
-            .map_err(|_| Refused::from(Problem::new(ProblemCode::Forbidden)))?;
+        let (route, action) = (self.route, self.route.action);
+        let role = authorise(
+            &rules,
+            who.kind,
+            &who.roles,
+            action.roles,
+            action.human_only,
+        )
+        .map_err(|_| Refused::from(Problem::new(ProblemCode::Forbidden)))?;
         route.served.by(&rules, server.db.start_mode())?;
         let principal = authenticator.principal(&who).await?;
         let admitted = Admitted {
@@ -380,6 +386,9 @@ impl Asked {
         };
         let (key, fingerprint) = (admitted.key.clone(), admitted.fingerprint.clone());
         let answer = act(Arc::clone(&server), admitted).await?;
+        if let Some(worker) = action.wake {
+            server.notifier.wake(worker);
+        }
         let answered = Answered {
             process: server.id,
             route: route.name,

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use bronzeward_core::recovery::EntryRequest;
 use bronzeward_engine::recovery::{AccountedScope, ScopeInput, ScopesInput, Settle};
+use bronzeward_words::Action;
 use bronzeward_words::id::MachineId;
 
-use super::acts::{RECOVERY, route};
+use super::acts::route;
 use super::hand::{ENTRY, EXIT, Ended, Hand, Route, Served, requests, said};
 use crate::call::call;
 use crate::change::Outside;
@@ -21,7 +22,7 @@ impl Hand {
     pub async fn enter_recovery(&self, entry: EntryRequest) -> Ended {
         let by = Route {
             served: Served::Entry,
-            ..route(ENTRY, RECOVERY, true)
+            ..route(ENTRY, Action::RECOVERY_ENTERED)
         };
         self.ask(by, &format!("{entry:?}"), move |server, admitted| {
             let entry = entry.clone();
@@ -46,7 +47,7 @@ impl Hand {
             longest_transport: bronzeward_core::time::Span::seconds(PLANS.max_transport),
         };
         self.ask(
-            route("account scopes", RECOVERY, true),
+            route("account scopes", Action::SCOPES_ACCOUNTED),
             &text,
             move |server, admitted| {
                 let input = input.clone();
@@ -67,7 +68,7 @@ impl Hand {
             facts: facts(),
         };
         self.ask(
-            route("mark scope", RECOVERY, true),
+            route("mark scope", Action::SCOPE_MARKED),
             &format!("{machine}"),
             move |server, admitted| {
                 let input = input.clone();
@@ -88,7 +89,7 @@ impl Hand {
             facts: facts(),
         };
         self.ask(
-            route("release scope", RECOVERY, true),
+            route("release scope", Action::SCOPE_RELEASED),
             &format!("{machine}"),
             move |server, admitted| {
                 let input = input.clone();
@@ -105,7 +106,7 @@ impl Hand {
 
     pub async fn exit_recovery(&self) -> Ended {
         self.ask(
-            route(EXIT, RECOVERY, true),
+            route(EXIT, Action::RECOVERY_EXITED),
             "leave",
             move |server, admitted| {
                 Box::pin(async move {
@@ -122,7 +123,7 @@ impl Hand {
 
     pub async fn decommission(&self, machine: MachineId) -> Ended {
         self.ask(
-            route("decommission", RECOVERY, true),
+            route("decommission", Action::MACHINE_DECOMMISSIONED),
             &format!("{machine}"),
             move |server, admitted| {
                 Box::pin(async move {

@@ -5,9 +5,10 @@ use bronzeward_engine::ingestion::read_claim;
 use bronzeward_engine::ingestion::start::Issued;
 use bronzeward_engine::ports::store::{ClaimReads, PrincipalReads, Snapshot, Store};
 use bronzeward_machineconfig::text::path::Path;
+use bronzeward_words::Action;
 use bronzeward_words::id::IngestionId;
 
-use super::acts::{AUTHORS, route};
+use super::acts::route;
 use super::hand::{Ended, Hand, accepted, requests};
 use crate::call::call;
 use crate::furniture::SECRETS;
@@ -57,7 +58,7 @@ impl Hand {
     pub async fn mark_ingestion(&self, ingestion: IngestionId, marks: Vec<Path>) -> Ended {
         let text: Vec<String> = marks.iter().map(Path::written).collect();
         self.ask(
-            route("mark ingestion", AUTHORS, true),
+            route("mark ingestion", Action::INGESTION_MARKED),
             &format!("{ingestion} {text:?}"),
             move |server, admitted| {
                 let marks = marks.clone();
@@ -80,7 +81,7 @@ impl Hand {
 
     pub async fn continue_ingestion(&self, ingestion: IngestionId) -> Ended {
         self.ask(
-            route("continue ingestion", AUTHORS, true),
+            route("continue ingestion", Action::INGESTION_CONTINUED),
             &format!("{ingestion}"),
             move |server, admitted| {
                 Box::pin(async move {

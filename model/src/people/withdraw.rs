@@ -1,21 +1,11 @@
 //! The acts that take authority back, let something go on or give an operation up, one function
 //! each, over the engine's own.
 
-use bronzeward_engine::ports::{Notifier, Wake};
-use bronzeward_words::Role;
+use bronzeward_words::Action;
 use bronzeward_words::id::{ApprovalId, MachineId, OperationId, PlanId, ReleaseId};
 
-use super::acts::{APPROVERS, RECOVERY, normally, route};
+use super::acts::{normally, route};
 use super::hand::{Ended, Hand, requests, said};
-
-const REVOKERS: &[Role] = &[Role::Approver, Role::RecoveryAdmin];
-const CANCELLERS: &[Role] = &[Role::Publisher, Role::Approver, Role::RecoveryAdmin];
-const FREEZERS: &[Role] = &[
-    Role::Author,
-    Role::Publisher,
-    Role::Approver,
-    Role::RecoveryAdmin,
-];
 
 /// What every such act gives as its reason.
 const REASON: &str = "asked for";
@@ -23,7 +13,7 @@ const REASON: &str = "asked for";
 impl Hand {
     pub async fn revoke_approval(&self, approval: ApprovalId) -> Ended {
         self.ask(
-            route("revoke approval", REVOKERS, false),
+            route("revoke approval", Action::APPROVAL_REVOKED),
             &format!("{approval}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -40,7 +30,7 @@ impl Hand {
     pub async fn cancel(&self, plan: PlanId) -> Ended {
         let held = self.person.roles();
         self.ask(
-            route("cancel plan", CANCELLERS, false),
+            route("cancel plan", Action::PLAN_CANCELLED),
             &format!("{plan}"),
             move |server, admitted| {
                 let held = held.clone();
@@ -57,7 +47,7 @@ impl Hand {
 
     pub async fn freeze(&self, machine: MachineId) -> Ended {
         self.ask(
-            route("freeze", FREEZERS, false),
+            route("freeze", Action::MACHINE_FROZEN),
             &format!("{machine}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -75,16 +65,14 @@ impl Hand {
 
     pub async fn unfreeze(&self, machine: MachineId) -> Ended {
         self.ask(
-            normally(route("unfreeze", APPROVERS, false)),
+            normally(route("unfreeze", Action::MACHINE_UNFROZEN)),
             &format!("{machine}"),
             move |server, admitted| {
                 Box::pin(async move {
                     let asked = requests(&server);
                     let opened = asked
                         .unfreeze_machine(&admitted, machine, REASON, |row| said(row.fact.machine));
-                    let answer = opened.await?;
-                    server.notifier.wake(Wake::Dispatch);
-                    Ok(answer)
+                    opened.await
                 })
             },
         )
@@ -93,7 +81,7 @@ impl Hand {
 
     pub async fn continue_release(&self, release: ReleaseId, failure: OperationId) -> Ended {
         self.ask(
-            normally(route("continue release", APPROVERS, true)),
+            normally(route("continue release", Action::RELEASE_CONTINUED)),
             &format!("{release} {failure}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -102,9 +90,7 @@ impl Hand {
                         asked.continue_release(&admitted, release, failure, REASON, |row| {
                             said(row.failure)
                         });
-                    let answer = continued.await?;
-                    server.notifier.wake(Wake::Dispatch);
-                    Ok(answer)
+                    continued.await
                 })
             },
         )
@@ -113,7 +99,7 @@ impl Hand {
 
     pub async fn resolve(&self, operation: OperationId) -> Ended {
         self.ask(
-            route("resolve operation", RECOVERY, true),
+            route("resolve operation", Action::OPERATION_RESOLVED),
             &format!("{operation}"),
             move |server, admitted| {
                 Box::pin(async move {
@@ -121,9 +107,7 @@ impl Hand {
                     let resolved = asked.resolve_operation(&admitted, operation, REASON, |row| {
                         said(row.operation.id)
                     });
-                    let answer = resolved.await?;
-                    server.notifier.wake(Wake::Dispatch);
-                    Ok(answer)
+                    resolved.await
                 })
             },
         )

@@ -1,12 +1,12 @@
 //! Approvals and their revocation.
 
-use bronzeward_words::SelfApprovalReason;
+use bronzeward_words::{Action, SelfApprovalReason};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::{Acting, Nothing};
 use crate::json::Checked;
-use crate::routes::{APPROVER, Start, endpoints};
+use crate::routes::{Start, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::Role;
 use bronzeward_words::id::{ActId, ApprovalId, EpochId, MachineId, PlanId, PrincipalId};
@@ -54,10 +54,10 @@ endpoints! { routes:
     ReadApproval { approval: ApprovalId } = Get "/api/v1/approvals/{approval}" -> 200 Approval;
 
     ApprovePlan { plan: PlanId } = Post "/api/v1/plans/{plan}/approvals" (Nothing) -> 201 Approval,
-        by_human(APPROVER), located, start(Start::Normal);
+        does(Action::PLAN_APPROVED), located, start(Start::Normal);
 
     RevokeApproval { approval: ApprovalId }
         = Post "/api/v1/approvals/{approval}/revocations" (RevokeApproval)
         -> 201 ApprovalRevocation,
-        by(&[Role::Approver, Role::RecoveryAdmin]);
+        does(Action::APPROVAL_REVOKED);
 }

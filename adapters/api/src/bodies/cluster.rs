@@ -5,8 +5,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::Page;
 use crate::json::Checked;
-use crate::routes::{AUTHOR, ORDER, endpoints};
+use crate::routes::{ORDER, endpoints};
 use crate::value::{Text, Timestamp, form};
+use bronzeward_words::Action;
 use bronzeward_words::id::ClusterId;
 
 /// A Talos minor: of a cluster the one that its fragments are written for, of a machine's renderer
@@ -79,10 +80,10 @@ endpoints! { routes:
     ReadCluster { cluster: ClusterId } = Get "/api/v1/clusters/{cluster}" -> 200 Cluster;
 
     CreateCluster = Post "/api/v1/clusters" (CreateCluster) -> 201 Cluster,
-        by_human(AUTHOR), located;
+        does(Action::CLUSTER_CREATED), located;
 
     /// Corrects which Talos cluster a record stands for.
     ReplaceTalosCluster { cluster: ClusterId }
         = Post "/api/v1/clusters/{cluster}/talos-clusters" (ReplaceTalosCluster) -> 200 Cluster,
-        by_human(AUTHOR);
+        does(Action::TALOS_CLUSTER_REPLACED);
 }

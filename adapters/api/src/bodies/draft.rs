@@ -9,14 +9,14 @@ use crate::bodies::common::{Nothing, Page};
 use crate::bodies::head::{Declarations, TakenSecret};
 use crate::bodies::operation::Operation;
 use crate::json::Checked;
-use crate::routes::{AUTHOR, BY_CLUSTER, ORDER, PUBLISHER, endpoints};
+use crate::routes::{BY_CLUSTER, ORDER, endpoints};
 use crate::value::{InputText, Text, form};
-use bronzeward_words::Layer;
 use bronzeward_words::id::{
     AssignmentId, AssignmentRevisionId, ClusterId, DraftId, FragmentId, FragmentRevisionId,
     ImportBaseRevisionId, IngestionId, MachineId, ProfileId, ProfileRevisionId,
 };
 use bronzeward_words::name::Name;
+use bronzeward_words::{Action, Layer};
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -149,42 +149,43 @@ endpoints! { routes:
 
     ReadDraft { draft: DraftId } = Get "/api/v1/drafts/{draft}" -> 200 Draft, etag;
 
-    CreateDraft = Post "/api/v1/drafts" (CreateDraft) -> 201 Draft, by(AUTHOR), etag, located;
+    CreateDraft = Post "/api/v1/drafts" (CreateDraft) -> 201 Draft,
+        does(Action::DRAFT_CREATED), etag, located;
 
     PutDraftFragment { draft: DraftId, name: Name }
         = Put "/api/v1/drafts/{draft}/fragments/{name}" (PutFragment) -> 200 DraftUpdate,
-        by(AUTHOR), if_match, etag, keyed;
+        does(Action::DRAFT_UPDATED), if_match, etag, keyed;
 
     // A malformed name is refused before a draft that does not exist: parameters are read in the
     // order of the fields.
     RemoveDraftFragment { name: Name, draft: DraftId }
         = Delete "/api/v1/drafts/{draft}/fragments/{name}" -> 200 DraftUpdate,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_UPDATED), if_match, etag;
 
     PutDraftProfile { draft: DraftId, name: Name }
         = Put "/api/v1/drafts/{draft}/profiles/{name}" (PutProfile) -> 200 DraftUpdate,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_UPDATED), if_match, etag;
 
     RemoveDraftProfile { name: Name, draft: DraftId }
         = Delete "/api/v1/drafts/{draft}/profiles/{name}" -> 200 DraftUpdate,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_UPDATED), if_match, etag;
 
     PutDraftAssignment { draft: DraftId, machine: MachineId }
         = Put "/api/v1/drafts/{draft}/assignments/{machine}" (PutAssignment) -> 200 DraftUpdate,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_UPDATED), if_match, etag;
 
     RemoveDraftAssignment { draft: DraftId, machine: MachineId }
         = Delete "/api/v1/drafts/{draft}/assignments/{machine}" -> 200 DraftUpdate,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_UPDATED), if_match, etag;
 
     DiscardDraft { draft: DraftId } = Post "/api/v1/drafts/{draft}/discard" (Nothing) -> 200 Draft,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_DISCARDED), if_match, etag;
 
     /// Proposes every profile anew whose pins no longer stand.
     RenewPins { draft: DraftId } = Post "/api/v1/drafts/{draft}/renewals" (Nothing) -> 200 Draft,
-        by(AUTHOR), if_match, etag;
+        does(Action::DRAFT_UPDATED), if_match, etag;
 
     PublishDraft { draft: DraftId }
         = Post "/api/v1/drafts/{draft}/publications" (Nothing) -> 202 Operation,
-        by(PUBLISHER), if_match, located;
+        does(Action::PUBLICATION_REQUESTED), if_match, located;
 }

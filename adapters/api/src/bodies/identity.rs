@@ -1,11 +1,11 @@
 //! The caller's identity, what principal identifiers name, and identity revocation.
 
-use bronzeward_words::CallerKind;
+use bronzeward_words::{Action, CallerKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::json::{BodyError, Checked};
-use crate::routes::{Access, Parameter, RECOVERY, endpoints};
+use crate::routes::{Access, Parameter, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::Role;
 use bronzeward_words::id::{ActId, EpochId, PrincipalId};
@@ -95,5 +95,5 @@ endpoints! { routes:
 
     /// Revokes an identity for good.
     RevokeIdentity = Post "/api/v1/identity-revocations" (RevokeIdentity) -> 201 IdentityRevocation,
-        by_human(RECOVERY);
+        does(Action::IDENTITY_REVOKED);
 }

@@ -1,17 +1,17 @@
 //! Ingestions and the requests about them.
 
-use bronzeward_words::IngestionKind;
 use bronzeward_words::IngestionSource;
 use bronzeward_words::IngestionState;
 use bronzeward_words::Review;
 use bronzeward_words::Staging;
+use bronzeward_words::{Action, IngestionKind, Role};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::{Nothing, Page};
 use crate::bodies::head::{Declarations, ServedDeclarations, TakenSecret};
 use crate::json::{BodyError, Checked};
-use crate::routes::{AUTHOR, BY_CLUSTER, BY_MACHINE, ORDER, Parameter, endpoints};
+use crate::routes::{BY_CLUSTER, BY_MACHINE, ORDER, Parameter, endpoints};
 use crate::value::{InputText, Timestamp};
 use bronzeward_words::id::{DraftId, IngestionId, MachineId, OperationId};
 
@@ -129,27 +129,27 @@ endpoints! { routes:
     /// The text of a paused ingestion. It can still hold a secret that nobody has marked.
     ReadIngestionReview { ingestion: IngestionId }
         = Get "/api/v1/ingestions/{ingestion}/review" -> 200 IngestionReview,
-        by_human(AUTHOR);
+        by_human(&[Role::Author]);
 
     StartIngestion = Post "/api/v1/ingestions" (StartIngestion) -> 202 IngestionAccepted,
-        by_human(AUTHOR), if_match, keyed, located;
+        does(Action::INGESTION_STARTED), if_match, keyed, located;
 
     /// Marks further secrets in the text of a paused ingestion.
     MarkIngestion { ingestion: IngestionId }
         = Post "/api/v1/ingestions/{ingestion}/marks" (MarkIngestion) -> 202 IngestionAccepted,
-        by_human(AUTHOR), keyed, located;
+        does(Action::INGESTION_MARKED), keyed, located;
 
     /// Lets a paused ingestion go on into its draft, as its review shows it.
     ContinueIngestion { ingestion: IngestionId }
         = Post "/api/v1/ingestions/{ingestion}/continuations" (Nothing) -> 202 IngestionAccepted,
-        by_human(AUTHOR), located;
+        does(Action::INGESTION_CONTINUED), located;
 
     /// Resumes an interrupted ingestion.
     TakeOverIngestion { ingestion: IngestionId }
         = Post "/api/v1/ingestions/{ingestion}/takeovers" (Nothing) -> 202 IngestionAccepted,
-        by_human(AUTHOR), located;
+        does(Action::INGESTION_TAKEN_OVER), located;
 
     AbandonIngestion { ingestion: IngestionId }
         = Post "/api/v1/ingestions/{ingestion}/abandonments" (Nothing) -> 200 Ingestion,
-        by_human(AUTHOR);
+        does(Action::INGESTION_ABANDONED);
 }

@@ -1,9 +1,8 @@
 //! Machines, their Talos endpoint, freezes and observations.
 
-use bronzeward_words::AppliedSource;
 use bronzeward_words::Platform;
 use bronzeward_words::Purpose;
-use bronzeward_words::Role;
+use bronzeward_words::{Action, AppliedSource};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -11,7 +10,7 @@ use crate::bodies::common::{Acting, Page};
 use crate::bodies::plan::WaitingFor;
 use crate::bodies::timeline::TimelinePage;
 use crate::json::{BodyError, Checked};
-use crate::routes::{APPROVER, AUTHOR, BY_CLUSTER, ORDER, Parameter, RECOVERY, Start, endpoints};
+use crate::routes::{BY_CLUSTER, ORDER, Parameter, Start, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::id::{
     ActId, ClusterId, MachineId, ObservationId, OperationId, PlanId, ReleaseId,
@@ -267,27 +266,27 @@ endpoints! { routes:
         = Get "/api/v1/machines/{machine}/timeline" -> 200 TimelinePage, paged(&[ORDER]);
 
     CreateMachine = Post "/api/v1/machines" (CreateMachine) -> 201 Machine,
-        by_human(AUTHOR), located;
+        does(Action::MACHINE_CREATED), located;
 
     ReplaceTalosEndpoint { machine: MachineId }
         = Post "/api/v1/machines/{machine}/talos-endpoints" (ReplaceTalosEndpoint) -> 201 Machine,
-        by_human(AUTHOR), located;
+        does(Action::ENDPOINT_CHANGED), located;
 
     ReplaceMachineName { machine: MachineId }
         = Post "/api/v1/machines/{machine}/names" (ReplaceMachineName) -> 201 Machine,
-        by_human(AUTHOR), located;
+        does(Action::MACHINE_RENAMED), located;
 
     /// Nothing new is sent to the machine until it is unfrozen.
     FreezeMachine { machine: MachineId }
         = Post "/api/v1/machines/{machine}/freezes" (Freeze) -> 201 FreezeFact,
-        by(&[Role::Author, Role::Publisher, Role::Approver, Role::RecoveryAdmin]);
+        does(Action::MACHINE_FROZEN);
 
     UnfreezeMachine { machine: MachineId }
         = Post "/api/v1/machines/{machine}/unfreezes" (Unfreeze) -> 201 FreezeFact,
-        by(APPROVER), start(Start::Normal);
+        does(Action::MACHINE_UNFROZEN), start(Start::Normal);
 
     /// Writes a machine off that is gone.
     DecommissionMachine { machine: MachineId }
         = Post "/api/v1/machines/{machine}/decommissions" (DecommissionMachine) -> 201 Decommission,
-        by_human(RECOVERY);
+        does(Action::MACHINE_DECOMMISSIONED);
 }

@@ -1,7 +1,7 @@
 //! Operations, their attempts, and the recovery requests on them.
 
-use bronzeward_words::OperationKind;
 use bronzeward_words::OperationState;
+use bronzeward_words::{Action, OperationKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +9,7 @@ use crate::bodies::common::{By, Facts, Page};
 use crate::bodies::problem::Problem;
 use crate::bodies::timeline::{Event, TimelineEntry};
 use crate::json::{BodyError, Checked};
-use crate::routes::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, Parameter, RECOVERY, endpoints};
+use crate::routes::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, Parameter, endpoints};
 use crate::value::{Text, Timestamp, Whole, form};
 use bronzeward_words::id::{
     AttemptId, DraftId, EpochId, IngestionId, MachineId, ObservationId, OperationId, PlanId,
@@ -160,17 +160,17 @@ endpoints! { routes:
     /// Takes an operation over for the controller of the process that answers.
     TakeOverOperation { operation: OperationId }
         = Post "/api/v1/operations/{operation}/takeovers" (TakeOverOperation) -> 201 OperationEntry,
-        by_human(RECOVERY), located;
+        does(Action::OPERATION_TAKEN_OVER), located;
 
     /// Accounts for an attempt whose answer was lost.
     AccountAttempt { operation: OperationId, attempt: AttemptId }
         = Post "/api/v1/operations/{operation}/attempts/{attempt}/accountings" (AccountAttempt)
         -> 201 OperationEntry,
-        by_human(RECOVERY), located;
+        does(Action::ATTEMPT_ACCOUNTED), located;
 
     /// Cancels an unresolved operation that never sent anything.
     ResolveOperation { operation: OperationId }
         = Post "/api/v1/operations/{operation}/resolutions" (ResolveOperation)
         -> 201 OperationEntry,
-        by_human(RECOVERY), located;
+        does(Action::OPERATION_RESOLVED), located;
 }

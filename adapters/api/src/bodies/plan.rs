@@ -1,17 +1,15 @@
 //! Plans and their cancellation.
 
-use bronzeward_words::PlanKind;
 use bronzeward_words::PlanState;
 pub use bronzeward_words::WaitingCondition;
+use bronzeward_words::{Action, PlanKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::cluster::Contract;
 use crate::bodies::common::{Acting, Page};
 use crate::json::{BodyError, Checked};
-use crate::routes::{
-    BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, PUBLISHER, Parameter, Start, endpoints,
-};
+use crate::routes::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, Parameter, Start, endpoints};
 use crate::value::{Text, Timestamp, Whole, form};
 use bronzeward_words::Platform;
 use bronzeward_words::id::{
@@ -300,9 +298,9 @@ endpoints! { routes:
     ReadPlan { plan: PlanId } = Get "/api/v1/plans/{plan}" -> 200 Plan;
 
     CreatePlan = Post "/api/v1/plans" (CreatePlan) -> 201 Plan,
-        by(PUBLISHER), located, start(Start::Normal);
+        does(Action::PLAN_CREATED), located, start(Start::Normal);
 
     CancelPlan { plan: PlanId }
         = Post "/api/v1/plans/{plan}/cancellations" (CancelPlan) -> 200 PlanCancellation,
-        by(&[Role::Publisher, Role::Approver, Role::RecoveryAdmin]);
+        does(Action::PLAN_CANCELLED);
 }

@@ -1,6 +1,6 @@
 //! Recovery mode: entry, accounting, marks, releases, exit and the read.
 
-use bronzeward_words::BackupFamily;
+use bronzeward_words::{Action, BackupFamily};
 use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
@@ -10,7 +10,7 @@ use crate::bodies::common::{Acting, Facts};
 use crate::bodies::machine::ScopeState;
 use crate::bodies::timeline::TimelineEntry;
 use crate::json::{BodyError, Checked};
-use crate::routes::{RECOVERY, Start, endpoints};
+use crate::routes::{Start, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::id::{ActId, EpochId, MachineId, ObservationId, OperationId};
 
@@ -203,21 +203,21 @@ endpoints! { routes:
 // The document has these after the routes of identities.
 endpoints! { acts:
     EnterRecovery = Post "/api/v1/recovery/entries" (EnterRecovery) -> 201 Recovery,
-        by_human(RECOVERY), located, start(Start::RecoveryStart);
+        does(Action::RECOVERY_ENTERED), located, start(Start::RecoveryStart);
 
     ExitRecovery = Post "/api/v1/recovery/exits" (RecoveryFacts) -> 201 Recovery,
-        by_human(RECOVERY);
+        does(Action::RECOVERY_EXITED);
 
     /// Accounts for what was sent to machines before the restore.
     AccountScopes = Post "/api/v1/recovery/accountings" (AccountScopes) -> 201 ScopesAccounted,
-        by_human(RECOVERY);
+        does(Action::SCOPES_ACCOUNTED);
 
     /// Marks a machine as ready to be released, or says what it lacks.
     MarkScope { machine: MachineId }
         = Post "/api/v1/recovery/scopes/{machine}/marks" (RecoveryFacts) -> 201 ScopeChange,
-        by_human(RECOVERY);
+        does(Action::SCOPE_MARKED);
 
     ReleaseScope { machine: MachineId }
         = Post "/api/v1/recovery/scopes/{machine}/releases" (RecoveryFacts) -> 201 ScopeChange,
-        by_human(RECOVERY);
+        does(Action::SCOPE_RELEASED);
 }

@@ -1,13 +1,13 @@
 //! Releases and their per-machine review data.
 
-use bronzeward_words::HeadKind;
+use bronzeward_words::{Action, HeadKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::cluster::Contract;
 use crate::bodies::common::{Acting, Page};
 use crate::json::Checked;
-use crate::routes::{APPROVER, BY_CLUSTER, ORDER, Start, endpoints};
+use crate::routes::{BY_CLUSTER, ORDER, Start, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::Encoding;
 use bronzeward_words::Platform;
@@ -163,5 +163,5 @@ endpoints! { routes:
     ContinueRelease { release: ReleaseId }
         = Post "/api/v1/releases/{release}/continuations" (ContinueRelease)
         -> 201 ReleaseContinuation,
-        by_human(APPROVER), start(Start::Normal);
+        does(Action::RELEASE_CONTINUED), start(Start::Normal);
 }

@@ -1,6 +1,6 @@
 //! The route table: what exists, who may call it, what it takes and gives.
 //!
-//! A route is declared once, beside its bodies. Nothing else says which role it needs.
+//! A route is declared once, beside its bodies. A write has the roles of its act.
 
 mod endpoint;
 mod row;
@@ -8,13 +8,11 @@ mod row;
 use http::{Method, StatusCode};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 
-use bronzeward_words::Role;
+use bronzeward_words::{Action, Role};
 
 pub use endpoint::{Endpoint, PathError};
 pub(crate) use endpoint::{PathParameter, endpoints};
-pub(crate) use row::{
-    APPROVER, AUTHOR, BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, PUBLISHER, RECOVERY,
-};
+pub(crate) use row::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER};
 
 /// The features in the order of the API's document.
 macro_rules! table {
@@ -168,6 +166,8 @@ pub struct Route {
     pub method: Verb,
     /// The whole path, parameters in braces.
     pub path: &'static str,
+    /// What a write does.
+    pub action: Option<Action>,
     pub access: Access,
     pub human_only: bool,
     pub if_match: bool,

@@ -1,15 +1,10 @@
 //! The words in which a route's row of the table is declared.
 
-use bronzeward_words::Role;
+use bronzeward_words::{Action, Role};
 use http::StatusCode;
 use schemars::JsonSchema;
 
 use super::{Access, Body, Parameter, Route, Start, Success, Verb};
-
-pub(crate) const AUTHOR: &[Role] = &[Role::Author];
-pub(crate) const PUBLISHER: &[Role] = &[Role::Publisher];
-pub(crate) const APPROVER: &[Role] = &[Role::Approver];
-pub(crate) const RECOVERY: &[Role] = &[Role::RecoveryAdmin];
 
 pub(crate) const BY_MACHINE: Parameter = Parameter::Identifier("machine", &["mch"]);
 pub(crate) const BY_CLUSTER: Parameter = Parameter::Identifier("cluster", &["cl"]);
@@ -73,6 +68,7 @@ impl Route {
             id,
             method,
             path,
+            action: None,
             access: Access::AnyRole,
             human_only: false,
             if_match: false,
@@ -126,16 +122,17 @@ impl Route {
         self
     }
 
-    /// These roles alone may call it; an act is recorded under the first that the caller holds.
-    pub(crate) const fn by(mut self, roles: &'static [Role]) -> Self {
-        self.access = Access::Roles(roles);
-        self
+    /// A write: whoever may do the act may call it.
+    pub(crate) const fn does(mut self, action: Action) -> Self {
+        self.action = Some(action);
+        self.human_only = action.human_only;
+        self.open_to(Access::Roles(action.roles))
     }
 
-    /// The same, and automation may not.
+    /// A read for people in one of these roles alone.
     pub(crate) const fn by_human(mut self, roles: &'static [Role]) -> Self {
         self.human_only = true;
-        self.by(roles)
+        self.open_to(Access::Roles(roles))
     }
 
     pub(crate) const fn open_to(mut self, access: Access) -> Self {

@@ -41,10 +41,6 @@ pub async fn approve<W: World>(
             reply.at(at, approval(row))
         })
         .await?;
-    if !answer.replayed {
-        use bronzeward_engine::ports::{Notifier, Wake};
-        call.app.notifier.wake(Wake::Dispatch);
-    }
     Ok(call.answer(answer))
 }
 

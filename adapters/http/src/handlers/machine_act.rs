@@ -3,7 +3,6 @@
 use bronzeward_api::bodies::machine::{Decommission, FreezeFact as Wire};
 use bronzeward_api::routes;
 use bronzeward_engine::machine::freeze::FreezeFact;
-use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_engine::world::World;
 
 use super::wire;
@@ -49,7 +48,6 @@ pub async fn unfreeze<W: World>(
             reply.with(Ok(body(fact)))
         })
         .await?;
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }
 
@@ -74,7 +72,5 @@ pub async fn decommission<W: World>(
             reply.with(Ok(body))
         })
         .await?;
-    // The cluster's slot may be free.
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }

@@ -7,7 +7,6 @@ use bronzeward_core::problem::Problem;
 use bronzeward_engine::operation::accounting::{Accounted, AccountingInput};
 use bronzeward_engine::operation::takeover::TakenOver;
 use bronzeward_engine::ports::store::{EntryRow, OperationExtras};
-use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_engine::request::Rendered;
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_engine::world::World;
@@ -54,8 +53,6 @@ pub async fn take_over<W: World>(
             |taken: &TakenOver| answered(reply, &taken.operation, &taken.extras, &taken.entry),
         )
         .await?;
-    // This process's controller goes on with it.
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }
 
@@ -90,8 +87,6 @@ pub async fn account<W: World>(
             },
         )
         .await?;
-    // This process's controller goes on with it.
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }
 
@@ -111,7 +106,5 @@ pub async fn resolve<W: World>(
             answered(reply, &resolved.operation, &none, &resolved.entry)
         })
         .await?;
-    // Its machine and its cluster's slot are free.
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }

@@ -3,7 +3,6 @@
 use bronzeward_api::routes;
 use bronzeward_core::problem::Problem;
 use bronzeward_engine::ports::store::OperationExtras;
-use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_engine::world::World;
 
 use crate::call::Call;
@@ -28,6 +27,5 @@ pub async fn create<W: World>(
             reply.accepted(operation.id, body)
         })
         .await?;
-    call.app.notifier.wake(Wake::Publication);
     Ok(call.answer(answer))
 }

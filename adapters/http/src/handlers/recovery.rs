@@ -15,7 +15,6 @@ use bronzeward_core::recovery::scope::{Missing, ScopeState};
 use bronzeward_core::recovery::{EntryRequest, Installation, RestoredBackup};
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::store::{Decided, RecoveryEntry, RecoveryExit};
-use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_engine::recovery::status::{Lack, ScopeStatus, Status, status};
 use bronzeward_engine::recovery::{AccountedScope, ScopeChanged, ScopeInput, ScopesInput, Settle};
 use bronzeward_engine::request::Rendered;
@@ -206,8 +205,6 @@ pub async fn enter<W: World>(
             reply.at(routes::ReadRecovery, Ok(body))
         })
         .await?;
-    // The machines are observed from now on.
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }
 
@@ -228,7 +225,6 @@ pub async fn leave<W: World>(
             reply.with(Ok(body))
         })
         .await?;
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }
 
@@ -310,6 +306,5 @@ pub async fn release<W: World>(
         .requests()
         .release_scope(&write.admitted, &input, changed(reply))
         .await?;
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }

@@ -13,7 +13,6 @@ use bronzeward_engine::ports::store::{
     LeftOut, NewContinuation, Outcome, Paged, ProvenanceRow, ReleaseMachineRow, ReleaseReads,
     ReleaseRow, ReleaseSourceRow, StoreError,
 };
-use bronzeward_engine::ports::{Notifier, Wake};
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::{RawSnapshot, World};
 use bronzeward_words::talos::Contract as CoreContract;
@@ -226,6 +225,5 @@ pub async fn go_on<W: World>(
             reply.with(continuation(new))
         })
         .await?;
-    call.app.notifier.wake(Wake::Dispatch);
     Ok(call.answer(answer))
 }

@@ -3,6 +3,7 @@
 use std::future::Future;
 use std::time::Duration;
 
+pub use bronzeward_words::Wake;
 use bronzeward_words::id::{MachineId, ObservationId, OperationId};
 
 use super::store::DependencyAlert;
@@ -22,15 +23,6 @@ pub trait Timer: Send + Sync + 'static {
 /// on it ending: what a process leaves behind is found by lease.
 pub trait Tasks: Send + Sync + 'static {
     fn spawn(&self, work: impl Future<Output = ()> + Send + 'static);
-}
-
-/// What a committed transaction makes worth looking at, for the loops of this process.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Wake {
-    /// A publication was queued.
-    Publication,
-    /// A plan was approved, or an operation changed hands.
-    Dispatch,
 }
 
 /// Wake-ups inside the process. A lost one costs a polling interval, nothing else.

@@ -27,7 +27,7 @@ pub fn shrink(setting: &Setting, fails: &dyn Fn(&Setting) -> bool) -> Setting {
             least = without;
         }
     }
-    for doing in Doing::ALL {
+    for doing in Doing::all() {
         let mut without = least.clone();
         without.idle.insert(doing);
         if fails(&without) {

@@ -163,7 +163,7 @@ impl Place {
 /// A member name that is safe to show: one that some body of ours declares. Any
 /// other key may be data, or a value put in the wrong place.
 fn shown(key: &str) -> String {
-    if crate::bodies::MEMBERS.binary_search(&key).is_ok() {
+    if crate::routes::REQUEST_MEMBERS.contains(key) {
         key.to_owned()
     } else {
         "*".to_owned()

@@ -1,5 +1,7 @@
 //! What people do, and how often each role does it before a seed's habits change it.
 
+use std::collections::BTreeSet;
+
 use bronzeward_words::PlanKind;
 
 /// What somebody may do, with how often in this seed.
@@ -32,33 +34,16 @@ pub enum Doing {
 }
 
 impl Doing {
-    pub const ALL: [Doing; 25] = [
-        Doing::OpenDraft,
-        Doing::PutFragment,
-        Doing::PutProfile,
-        Doing::PutAssignment,
-        Doing::DiscardDraft,
-        Doing::Import,
-        Doing::AbandonIngestion,
-        Doing::TakeOverIngestion,
-        Doing::Review,
-        Doing::ChangeEndpoint,
-        Doing::Rename,
-        Doing::Publish,
-        Doing::Plan(PlanKind::ApplyConfig),
-        Doing::Plan(PlanKind::Adopt),
-        Doing::Approve,
-        Doing::TakeOverOperation,
-        Doing::Account,
-        Doing::RevokeIdentity,
-        Doing::RevokeApproval,
-        Doing::Cancel,
-        Doing::Freeze,
-        Doing::Unfreeze,
-        Doing::Continue,
-        Doing::Resolve,
-        Doing::ReportOrphans,
-    ];
+    /// Whatever some role does.
+    pub fn all() -> BTreeSet<Doing> {
+        let roles = [Self::AUTHOR, Self::PUBLISHER, Self::APPROVER, Self::ADMIN];
+        roles
+            .into_iter()
+            .flatten()
+            .map(|(doing, _)| *doing)
+            .collect()
+    }
+
     pub(super) const AUTHOR: &[(Doing, u32)] = &[
         (Doing::OpenDraft, 10),
         (Doing::PutFragment, 20),

@@ -5,6 +5,9 @@
 mod endpoint;
 mod row;
 
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
 use http::{Method, StatusCode};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 
@@ -48,6 +51,19 @@ pub fn all() -> impl Iterator<Item = &'static Route> {
     let reads = table().filter(|route| !route.mutates());
     reads.chain(table().filter(|route| route.mutates()))
 }
+
+/// Every member name that a request's body declares: the names that a refusal may quote.
+pub(crate) static REQUEST_MEMBERS: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
+    let mut generator = SchemaGenerator::default();
+    for body in all().filter_map(|route| route.request) {
+        (body.schema)(&mut generator);
+    }
+    let schemas = generator.definitions().values();
+    let objects = schemas.filter_map(|schema| schema.get("properties")?.as_object());
+    objects
+        .flat_map(|members| members.keys().cloned())
+        .collect()
+});
 
 /// Who may call a route. An act is recorded under the first of the route's roles that the
 /// principal holds.

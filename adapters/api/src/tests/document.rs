@@ -164,12 +164,7 @@ fn request_members(document: &Value) -> BTreeSet<String> {
 
 #[test]
 fn the_names_a_refusal_may_quote_are_those_requests_declare() {
-    let quoted: BTreeSet<String> = crate::bodies::MEMBERS
-        .iter()
-        .map(|name| (*name).to_owned())
-        .collect();
-    assert!(crate::bodies::MEMBERS.is_sorted());
-    assert_eq!(quoted, request_members(&committed()));
+    assert_eq!(*routes::REQUEST_MEMBERS, request_members(&committed()));
 }
 
 // covers-part: PA-API-2 (the OpenAPI document forbids unknown members too)

@@ -10,9 +10,9 @@ use bronzeward_engine::rows::{
     MachineStateRow, OperationRow, PlanStateRow, PrincipalRow,
 };
 use bronzeward_machineconfig::secret::taken;
-use bronzeward_words::Platform;
 use bronzeward_words::name::MachineName;
 use bronzeward_words::{AppliedSource, OperationKind};
+use bronzeward_words::{IngestionKind, Layer, Platform, Staging};
 use diesel::prelude::*;
 
 use crate::convert::{
@@ -142,7 +142,10 @@ impl TryFrom<Head> for HeadRow {
             id: head_id(&row.id)?,
             cluster: id(&row.cluster_id)?,
             subject: row.subject,
-            layer: row.layer,
+            layer: row
+                .layer
+                .map(|layer| Layer::parse(&layer).ok_or_else(fault))
+                .transpose()?,
             revision: row
                 .revision_id
                 .as_deref()
@@ -231,8 +234,8 @@ impl TryFrom<Claim> for ClaimRow {
         let taken = taken.map(|json| taken::from_json(json).ok_or_else(fault));
         Ok(Self {
             id: id(&row.id)?,
-            kind: row.kind,
-            mode: row.mode,
+            kind: IngestionKind::parse(&row.kind).ok_or_else(fault)?,
+            mode: Staging::parse(&row.mode).ok_or_else(fault)?,
             source: row.source,
             state: row.state,
             review: row.review,

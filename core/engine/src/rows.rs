@@ -11,7 +11,6 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::{BaselineRevision, Etag, Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::taken::Taken;
-use bronzeward_words::Platform;
 use bronzeward_words::id::HeadId;
 use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{
@@ -20,6 +19,7 @@ use bronzeward_words::id::{
 };
 use bronzeward_words::name::MachineName;
 use bronzeward_words::{AppliedSource, OperationKind};
+use bronzeward_words::{IngestionKind, Layer, Platform, Staging};
 
 /// A machine with its state row and what of its cluster every act needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,7 +63,7 @@ pub struct HeadRow {
     pub id: HeadId,
     pub cluster: ClusterId,
     pub subject: String,
-    pub layer: Option<String>,
+    pub layer: Option<Layer>,
     /// None once a publication removed it.
     pub revision: Option<RevisionId>,
     /// The head revision and its token.
@@ -93,10 +93,8 @@ pub struct DraftRow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClaimRow {
     pub id: IngestionId,
-    /// `import`, `drift-adoption` or `draft-update`.
-    pub kind: String,
-    /// `transient` or `encrypted`.
-    pub mode: String,
+    pub kind: IngestionKind,
+    pub mode: Staging,
     /// `machine` or `document`.
     pub source: String,
     /// `held`, `paused`, `resumed`, `released` or `abandoned`.

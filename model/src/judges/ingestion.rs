@@ -5,6 +5,7 @@
 
 use bronzeward_engine::ports::store::ActRow;
 use bronzeward_engine::rows::ClaimRow;
+use bronzeward_words::Staging;
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -144,7 +145,7 @@ fn own(case: &Case<'_>, before: &ClaimRow, after: &ClaimRow) -> Verdict {
 /// the row.
 fn taken(case: &Case<'_>, before: &ClaimRow, after: &ClaimRow) -> Verdict {
     let id = after.id;
-    if after.mode == "transient" {
+    if after.mode == Staging::Transient {
         return violation("a transient change is not taken over", format!("{id}"));
     }
     let at = after.lease_until - CLAIM_LEASE;
@@ -163,7 +164,7 @@ fn taken(case: &Case<'_>, before: &ClaimRow, after: &ClaimRow) -> Verdict {
 /// What a takeover needs of a claim, whether there was something to resume or not.
 fn taken_over(case: &Case<'_>, before: &ClaimRow, act: &ActRow) -> Verdict {
     let id = before.id;
-    if before.mode == "transient" {
+    if before.mode == Staging::Transient {
         return violation("a transient change is not taken over", format!("{id}"));
     }
     if before.lease_until > act.at {

@@ -3,6 +3,7 @@
 use bronzeward_core::plan::Terms;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::rows::MachineRow;
+use bronzeward_words::Staging;
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -102,7 +103,7 @@ pub fn look(state: &State) -> Verdict {
     recovery(state)?;
     let claims = state.db.tables.authoring.claims.values(SEEN);
     for claim in claims {
-        if claim.state == "held" && claim.mode == "transient" {
+        if claim.state == "held" && claim.mode == Staging::Transient {
             return violation("a lapsed claim is swept", format!("{}", claim.id));
         }
     }

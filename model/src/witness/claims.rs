@@ -63,9 +63,9 @@ pub(super) fn held(stage: &mut Stage, mode: Staging) -> Step<Held> {
     let _asked = begin(stage, &desk, draft, subject.machine, mode)?;
     stage.until("a change under way", |state| {
         let claims = &state.db.tables.authoring.claims;
-        claims
-            .values(SEEN)
-            .any(|claim| live(claim) && (claim.payload.is_some() || claim.mode == "transient"))
+        claims.values(SEEN).any(|claim| {
+            live(claim) && (claim.payload.is_some() || claim.mode == Staging::Transient)
+        })
     })?;
     stage.hold(&desk);
     let ingestion = the_live(stage)?;

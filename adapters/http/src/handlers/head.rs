@@ -39,7 +39,7 @@ fn fragment_head(row: &HeadRow) -> Result<FragmentHead, Refused> {
         cluster: row.cluster,
         scope: SourceScope::Cluster,
         name: row.subject.clone(),
-        layer: wire::word(row.layer.as_deref().ok_or_else(mixed)?)?,
+        layer: row.layer.ok_or_else(mixed)?,
         revision: match row.revision {
             Some(RevisionId::Fragment(revision)) => Some(revision),
             None => None,

@@ -28,9 +28,9 @@ fn body(read: &ClaimRead) -> Result<Ingestion, Refused> {
     let row = &read.row;
     Ok(Ingestion {
         id: row.id,
-        kind: wire::word(&row.kind)?,
-        mode: wire::word(&row.mode)?,
-        state: wire::word(read.state.as_str())?,
+        kind: row.kind,
+        mode: row.mode,
+        state: read.state,
         review: row.review.as_deref().map(wire::word).transpose()?,
         machine: row.machine,
         draft: row.draft,

@@ -160,7 +160,7 @@ async fn state<S: Snapshot>(
         let state = IngestionState::parse(&row.state).ok_or(StoreError::Fault)?;
         let record = ClaimRecord {
             state,
-            mode: Staging::parse(&row.mode).ok_or(StoreError::Fault)?,
+            mode: row.mode,
             created_at: row.created_at,
             expires_at: row.expires_at,
             lease_until: row.lease_until,

@@ -26,8 +26,8 @@ pub(crate) fn claim_of(
     let key = row.idempotency_key.as_deref();
     let common = Common {
         id: row.id,
-        kind: IngestionKind::parse(&row.kind).ok_or(fault)?,
-        mode: Staging::parse(&row.mode).ok_or(fault)?,
+        kind: row.kind,
+        mode: row.mode,
         review: review
             .map(|text| Review::parse(text).ok_or(fault))
             .transpose()?,

@@ -294,10 +294,10 @@ fn whole<R: Rules>(
         machine: claim.machine?,
         bound: BoundDraft { draft, revision },
         by: operation.created_by?,
-        adoption: IngestionKind::parse(&claim.kind)? == IngestionKind::DriftAdoption,
+        adoption: claim.kind == IngestionKind::DriftAdoption,
     };
     Some(Whole {
-        mode: Staging::parse(&claim.mode)?,
+        mode: claim.mode,
         next,
         owned,
         claim,

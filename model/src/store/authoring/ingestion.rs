@@ -14,7 +14,7 @@ use bronzeward_engine::ports::store::{
 use bronzeward_engine::rows::ClaimRow;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::id::{IngestionId, MachineId, OperationId, PrincipalId};
-use bronzeward_words::{IngestionState, Review};
+use bronzeward_words::{IngestionKind, IngestionState, Review, Staging};
 
 use super::rows::{of, overfetch};
 use crate::pg::session::Session;
@@ -34,16 +34,16 @@ fn live(row: &ClaimRow) -> bool {
 
 /// The checks of `staging_claim` that a row fails, in the order of their names.
 fn failed(row: &ClaimRow) -> Vec<&'static str> {
-    let subject = match row.kind.as_str() {
-        "draft-update" => {
+    let subject = match row.kind {
+        IngestionKind::DraftUpdate => {
             row.machine.is_none()
                 && row.idempotency_key.is_some()
-                && row.mode == "transient"
+                && row.mode == Staging::Transient
                 && row.source == "document"
         }
         _ => row.machine.is_some() && row.idempotency_key.is_none(),
     };
-    let encrypted = row.mode == "encrypted";
+    let encrypted = row.mode == Staging::Encrypted;
     // A review that is NULL makes its comparison unknown, which refuses nothing.
     let reviewed = row
         .review
@@ -80,7 +80,7 @@ pub(super) fn columns(row: &ClaimRow) -> Columns<'_> {
 
 /// Live, and past its absolute expiry, or transient and past its lease.
 fn due(row: &ClaimRow, now: DbTime) -> bool {
-    let lapsed = row.mode == "transient" && row.lease_until <= now;
+    let lapsed = row.mode == Staging::Transient && row.lease_until <= now;
     live(row) && (row.expires_at <= now || lapsed)
 }
 
@@ -210,8 +210,8 @@ impl ClaimReads for Session {
 fn held(new: &NewClaim) -> ClaimRow {
     ClaimRow {
         id: new.id,
-        kind: new.kind.as_str().to_owned(),
-        mode: new.mode.as_str().to_owned(),
+        kind: new.kind,
+        mode: new.mode,
         source: new.source.as_str().to_owned(),
         state: IngestionState::Held.as_str().to_owned(),
         review: new.review.map(|review| Review::as_str(review).to_owned()),
@@ -234,7 +234,7 @@ impl ClaimWrites for Session {
     async fn insert_claim(&mut self, new: &NewClaim) -> Result<(), StoreError> {
         self.statement("insert claim").await?;
         let row = held(new);
-        let adoption = row.kind == "drift-adoption";
+        let adoption = row.kind == IngestionKind::DriftAdoption;
         let drift = adoption == new.drift.is_some() && (!adoption || row.source == "machine");
         self.check("staging_claim_drift", drift)?;
         let principal = new.by.principal;

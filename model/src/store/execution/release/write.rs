@@ -231,7 +231,7 @@ impl ReleaseWrites for Session {
                 id: new.id,
                 cluster,
                 subject: subject.clone(),
-                layer: new.layer.map(|layer| layer.as_str().to_owned()),
+                layer: new.layer,
                 revision: Some(new.revision),
                 etag: new.etag,
                 created_at: at,
@@ -271,7 +271,7 @@ impl ReleaseWrites for Session {
         };
         head.row.revision = revision;
         if let Some(layer) = layer {
-            head.row.layer = Some(layer.as_str().to_owned());
+            head.row.layer = Some(layer);
         }
         head.row.etag.revision = Revision(head.row.etag.revision.0 + 1);
         head.row.etag.token = token;

@@ -25,12 +25,12 @@ impl OperationState {
         OperationState::Cancelled,
     ];
 
-    /// The states that hold a machine's scope and its cluster's slot.
-    pub const HOLDING: [OperationState; 4] = [
-        OperationState::Committed,
-        OperationState::Sending,
-        OperationState::Verifying,
-        OperationState::Unresolved,
+    /// The states that hold a machine's scope and its cluster's slot, as a table spells them.
+    pub const HOLDING: [&'static str; 4] = [
+        OperationState::Committed.as_str(),
+        OperationState::Sending.as_str(),
+        OperationState::Verifying.as_str(),
+        OperationState::Unresolved.as_str(),
     ];
 
     pub const fn as_str(self) -> &'static str {

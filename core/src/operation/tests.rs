@@ -210,7 +210,7 @@ fn holding_states_are_the_ones_that_have_not_ended() {
     for state in OperationState::ALL {
         assert_eq!(OperationState::parse(state.as_str()), Some(state));
         assert_eq!(
-            OperationState::HOLDING.contains(&state),
+            OperationState::HOLDING.contains(&state.as_str()),
             !state.is_terminal()
         );
     }

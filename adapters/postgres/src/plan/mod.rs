@@ -7,6 +7,7 @@ mod write;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bronzeward_core::operation::OperationState;
 use bronzeward_core::plan::{Approval, ReleaseMachineFacts};
 use bronzeward_core::principal::authority::Contained;
 use bronzeward_core::release::{RendererRecord, TransitKey};
@@ -36,7 +37,7 @@ use crate::time::Stamp;
 use record::{PlanRecord, StateRecord, key_created};
 
 /// States of a plan's operation that still hold its scope.
-pub(crate) const HOLDING: [&str; 4] = ["committed", "sending", "verifying", "unresolved"];
+pub(crate) const HOLDING: [&str; 4] = OperationState::HOLDING;
 
 #[derive(Queryable, Selectable)]
 #[diesel(table_name = approval)]

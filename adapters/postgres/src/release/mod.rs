@@ -350,7 +350,7 @@ impl<M: Access> ReleaseReads for PgRows<M> {
         use operation::dsl;
         let query = dsl::operation
             .filter(dsl::cluster_id.eq(cluster.to_string()))
-            .filter(dsl::state.eq_any(["committed", "sending", "verifying", "unresolved"]))
+            .filter(dsl::state.eq_any(crate::plan::HOLDING))
             .order(dsl::id)
             .select((dsl::machine_id, dsl::id));
         let rows: Vec<(Option<String>, String)> = self.load(query).await?;

@@ -9,12 +9,33 @@ use bronzeward_core::principal::By;
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::{ActId, EpochId, OperationId};
+use bronzeward_words::id::{ActId, EpochId, IngestionId, OperationId};
 use bronzeward_words::rules::{Rule, Rules};
-use bronzeward_words::{EventKind, IngestionKind, IngestionState, Review, Staging};
+use bronzeward_words::{EventKind, IngestionState, Review};
 
-use crate::ports::store::{Condition, Guard, JobEnd, NewEntry, StoreError, StoreTx, Written};
+use crate::ports::store::{
+    Condition, Guard, JobEnd, LockMode, NewEntry, StoreError, StoreTx, Written,
+};
 use crate::rows::{ClaimRow, DraftRow, DraftStateRow};
+use crate::tx::level::{InstallationState, Operations};
+use crate::tx::{Abort, Tx};
+
+/// Locks the ingestion that a request names, and its operation where it has one.
+pub(super) async fn hold<T: StoreTx>(
+    mut tx: Tx<T, InstallationState>,
+    ingestion: IngestionId,
+) -> Result<(Tx<T, Operations>, ClaimRow, Option<OperationId>), Abort<Problem>> {
+    let operation = tx.peek().operation_of_claim(ingestion).await?;
+    let (tx, mut claims) = tx
+        .lock_claims(&[ingestion].into(), LockMode::Update)
+        .await?;
+    let operations = operation.into_iter().collect();
+    let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
+    let row = claims
+        .pop()
+        .ok_or_else(|| Problem::not_found("No such ingestion."))?;
+    Ok((tx, row.into_row(), operation))
+}
 
 /// A stored claim as core reads it.
 pub(crate) fn claim_of(

@@ -2,8 +2,6 @@
 //!
 //! The run that follows is in `ingestion/review.rs`.
 
-use std::collections::BTreeSet;
-
 use bronzeward_core::act::{ActDraft, Action};
 use bronzeward_core::fence::{Fence, Generation};
 use bronzeward_core::ingestion::{Take, Timers};
@@ -15,8 +13,9 @@ use bronzeward_words::rules::Rule;
 
 use super::ownership::{claim_conflict, claim_of, event, running, superseded};
 use super::start::Issued;
+use crate::ingestion::ownership::hold;
 use crate::ports::store::{
-    ClaimReads, ClaimWrites, Condition, Guard, JobReads, JobWrites, LockMode, Snapshot, Store,
+    ClaimReads, ClaimWrites, Condition, Guard, JobWrites, LockMode, Snapshot, Store,
     TimelineWrites, Written,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled, unreadable};
@@ -133,22 +132,14 @@ impl<W: World> Requests<'_, W> {
         asked: Reviewed,
         taker: &Taker,
         act: ActId,
-        mut tx: Tx<RawTx<W>, InstallationState>,
+        tx: Tx<RawTx<W>, InstallationState>,
         epoch: bronzeward_words::id::EpochId,
     ) -> Result<(ActsTx<RawTx<W>>, OperationId), Abort<Problem>> {
         let rules = self.db.rules();
         if !self.db.admits(epoch) {
             return Err(superseded().into());
         }
-        let operation = tx.peek().operation_of_claim(ingestion).await?;
-        let (tx, mut claims) = tx
-            .lock_claims(&BTreeSet::from([ingestion]), LockMode::Update)
-            .await?;
-        let operations = operation.into_iter().collect();
-        let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
-        let row = claims
-            .pop()
-            .ok_or_else(|| Problem::not_found("No such ingestion."))?;
+        let (tx, row, operation) = hold(tx, ingestion).await?;
         let (mut acts, at) = tx.open().lock_acts(&rules).await?;
         let take = Take {
             owner: taker.fence.owner.clone(),

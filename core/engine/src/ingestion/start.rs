@@ -20,8 +20,8 @@ use bronzeward_words::rules::Rule;
 use bronzeward_words::{IngestionKind, IngestionState, Review, Staging};
 
 use crate::ingestion::ownership::{
-    ABANDONED, abandoned, claim_conflict, claim_of, event, fail_operation, running, superseded,
-    unended, writable,
+    ABANDONED, abandoned, claim_conflict, claim_of, event, fail_operation, hold, running,
+    superseded, unended, writable,
 };
 use crate::ports::store::{
     ClaimEnd, ClaimReads, ClaimWrites, Condition, DraftReads, Guard, JobReads, JobWrites, LockMode,
@@ -248,50 +248,37 @@ impl<W: World> Requests<'_, W> {
     ) -> Result<Answer, Refused> {
         let act = self.db.mint();
         let rules = self.db.rules();
-        self.run(
-            admitted,
-            Some(LockMode::Share),
-            async |mut tx, installation| {
-                let operation = tx.peek().operation_of_claim(ingestion).await?;
-                let (tx, mut claims) = tx
-                    .lock_claims(&BTreeSet::from([ingestion]), LockMode::Update)
-                    .await?;
-                let operations = operation.into_iter().collect();
-                let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
-                let row = claims
-                    .pop()
-                    .ok_or_else(|| Problem::not_found("No such ingestion."))?;
-                let (mut acts, at) = tx.open().lock_acts(&rules).await?;
-                if let Err(refused) = claim_of(&row, operation)?.abandon(&rules, at, true) {
-                    return Err(claim_conflict(refused.reason).into());
-                }
-                let rows = acts.rows();
-                let ended = rows
-                    .end_claim(ingestion, &unended(), ClaimEnd::Abandoned)
-                    .await?;
-                if ended == Written::Stale {
-                    let problem = Problem::conflict("The ingestion has ended.");
-                    return Err(problem.into());
-                }
-                if let Some(operation) = operation {
-                    let by = By::Signed(admitted.actor.into());
-                    let entry = event(&ABANDONED, by, installation.epoch, Some(act), at);
-                    fail_operation(rows, operation, &abandoned(), &entry).await?;
-                }
-                let mut row = row.into_row();
-                row.payload = None;
-                let read = ClaimRead {
-                    row,
-                    state: IngestionState::Abandoned,
-                    operation,
-                };
-                Ok(Settled {
-                    acts,
-                    rendered: render(&read),
-                    act: ActDraft::new(act, Action::INGESTION_ABANDONED).on(ingestion),
-                })
-            },
-        )
+        self.run(admitted, Some(LockMode::Share), async |tx, installation| {
+            let (tx, mut row, operation) = hold(tx, ingestion).await?;
+            let (mut acts, at) = tx.open().lock_acts(&rules).await?;
+            if let Err(refused) = claim_of(&row, operation)?.abandon(&rules, at, true) {
+                return Err(claim_conflict(refused.reason).into());
+            }
+            let rows = acts.rows();
+            let ended = rows
+                .end_claim(ingestion, &unended(), ClaimEnd::Abandoned)
+                .await?;
+            if ended == Written::Stale {
+                let problem = Problem::conflict("The ingestion has ended.");
+                return Err(problem.into());
+            }
+            if let Some(operation) = operation {
+                let by = By::Signed(admitted.actor.into());
+                let entry = event(&ABANDONED, by, installation.epoch, Some(act), at);
+                fail_operation(rows, operation, &abandoned(), &entry).await?;
+            }
+            row.payload = None;
+            let read = ClaimRead {
+                row,
+                state: IngestionState::Abandoned,
+                operation,
+            };
+            Ok(Settled {
+                acts,
+                rendered: render(&read),
+                act: ActDraft::new(act, Action::INGESTION_ABANDONED).on(ingestion),
+            })
+        })
         .await
         .map_err(NotDone::refused)
     }
@@ -307,90 +294,78 @@ impl<W: World> Requests<'_, W> {
     ) -> Result<Answer, Refused> {
         let act = self.db.mint();
         let rules = self.db.rules();
-        self.run(
-            admitted,
-            Some(LockMode::Share),
-            async |mut tx, installation| {
-                if !self.db.admits(installation.epoch) {
-                    return Err(superseded().into());
-                }
-                let operation = tx.peek().operation_of_claim(ingestion).await?;
-                let (tx, mut claims) = tx
-                    .lock_claims(&BTreeSet::from([ingestion]), LockMode::Update)
-                    .await?;
-                let operations = operation.into_iter().collect();
-                let (tx, _) = tx.lock_operations(&operations, LockMode::Update).await?;
-                let row = claims
-                    .pop()
-                    .ok_or_else(|| Problem::not_found("No such ingestion."))?;
-                let (mut acts, at) = tx.open().lock_acts(&rules).await?;
-                let take = Take {
-                    owner: self.db.process().owner.clone(),
-                    seen: row.fence.generation,
-                    current: installation.epoch,
-                    now: at,
-                    lease: timers.lease,
-                };
-                let taken = match claim_of(&row, operation)?.take_over(&rules, &take) {
-                    Ok(taken) => taken,
-                    Err(refused) => return Err(claim_conflict(refused.reason).into()),
-                };
-                // A claim that can be taken over has an operation: a draft entry's is transient.
-                let operation = operation
-                    .ok_or_else(|| Problem::conflict("The ingestion has no operation."))?;
-                let by = By::Signed(admitted.actor.into());
-                let rows = acts.rows();
-                match taken {
-                    TakenOver::Resumed { claim, pauses: _ } => {
-                        let guard = Guard::new()
-                            .and(Condition::StateIn(vec!["held", "resumed"]))
-                            .when(
-                                &rules,
-                                Rule::TakeoverGeneration,
-                                Condition::Generation(row.fence.generation),
-                            );
-                        let (fence, until) = (&claim.common.fence, claim.common.lease_until);
-                        let moved = rows.take_over_claim(ingestion, &guard, fence, until);
-                        if moved.await? == Written::Stale {
-                            let problem = Problem::conflict("The ingestion changed hands.");
-                            return Err(problem.into());
-                        }
-                        let own = rows.own_job(operation, &running(), fence, until).await?;
-                        if own == Written::Stale {
-                            let problem = Problem::conflict("The ingestion's operation has ended.");
-                            return Err(problem.into());
-                        }
-                        let taken = Event::TakenOver {
-                            generation: fence.generation,
-                        };
-                        let entry = event(&taken, by, installation.epoch, Some(act), at);
-                        acts.rows().append_event(operation, &entry).await?;
+        self.run(admitted, Some(LockMode::Share), async |tx, installation| {
+            if !self.db.admits(installation.epoch) {
+                return Err(superseded().into());
+            }
+            let (tx, row, operation) = hold(tx, ingestion).await?;
+            let (mut acts, at) = tx.open().lock_acts(&rules).await?;
+            let take = Take {
+                owner: self.db.process().owner.clone(),
+                seen: row.fence.generation,
+                current: installation.epoch,
+                now: at,
+                lease: timers.lease,
+            };
+            let taken = match claim_of(&row, operation)?.take_over(&rules, &take) {
+                Ok(taken) => taken,
+                Err(refused) => return Err(claim_conflict(refused.reason).into()),
+            };
+            // A claim that can be taken over has an operation: a draft entry's is transient.
+            let operation =
+                operation.ok_or_else(|| Problem::conflict("The ingestion has no operation."))?;
+            let by = By::Signed(admitted.actor.into());
+            let rows = acts.rows();
+            match taken {
+                TakenOver::Resumed { claim, pauses: _ } => {
+                    let guard = Guard::new()
+                        .and(Condition::StateIn(vec!["held", "resumed"]))
+                        .when(
+                            &rules,
+                            Rule::TakeoverGeneration,
+                            Condition::Generation(row.fence.generation),
+                        );
+                    let (fence, until) = (&claim.common.fence, claim.common.lease_until);
+                    let moved = rows.take_over_claim(ingestion, &guard, fence, until);
+                    if moved.await? == Written::Stale {
+                        let problem = Problem::conflict("The ingestion changed hands.");
+                        return Err(problem.into());
                     }
-                    TakenOver::Abandoned(_) => {
-                        let ended = rows
-                            .end_claim(ingestion, &unended(), ClaimEnd::Abandoned)
-                            .await?;
-                        if ended == Written::Stale {
-                            let problem = Problem::conflict("The ingestion has ended.");
-                            return Err(problem.into());
-                        }
-                        let failed = Event::Failed {
-                            code: ProblemCode::IngestionAbandoned,
-                            cause: Some(Event::NOTHING_TO_DECRYPT),
-                        };
-                        let entry = event(&failed, by, installation.epoch, Some(act), at);
-                        fail_operation(rows, operation, &abandoned(), &entry).await?;
+                    let own = rows.own_job(operation, &running(), fence, until).await?;
+                    if own == Written::Stale {
+                        let problem = Problem::conflict("The ingestion's operation has ended.");
+                        return Err(problem.into());
                     }
+                    let taken = Event::TakenOver {
+                        generation: fence.generation,
+                    };
+                    let entry = event(&taken, by, installation.epoch, Some(act), at);
+                    acts.rows().append_event(operation, &entry).await?;
                 }
-                Ok(Settled {
-                    acts,
-                    rendered: render(operation, ingestion),
-                    act: ActDraft::new(act, Action::INGESTION_TAKEN_OVER)
-                        .on(ingestion)
-                        .on(operation),
-                })
-            },
-        )
+                TakenOver::Abandoned(_) => {
+                    let ended = rows
+                        .end_claim(ingestion, &unended(), ClaimEnd::Abandoned)
+                        .await?;
+                    if ended == Written::Stale {
+                        let problem = Problem::conflict("The ingestion has ended.");
+                        return Err(problem.into());
+                    }
+                    let failed = Event::Failed {
+                        code: ProblemCode::IngestionAbandoned,
+                        cause: Some(Event::NOTHING_TO_DECRYPT),
+                    };
+                    let entry = event(&failed, by, installation.epoch, Some(act), at);
+                    fail_operation(rows, operation, &abandoned(), &entry).await?;
+                }
+            }
+            Ok(Settled {
+                acts,
+                rendered: render(operation, ingestion),
+                act: ActDraft::new(act, Action::INGESTION_TAKEN_OVER)
+                    .on(ingestion)
+                    .on(operation),
+            })
+        })
         .await
         .map_err(NotDone::refused)
     }

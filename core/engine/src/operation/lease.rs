@@ -41,7 +41,7 @@ pub async fn extend<W: World>(
             };
             return Err(refused.into());
         }
-        let holding = OperationState::HOLDING.map(OperationState::as_str).to_vec();
+        let holding = OperationState::HOLDING.to_vec();
         let guard = Guard::new()
             .and(Condition::StateIn(holding))
             .fenced(&rules, token, epoch)

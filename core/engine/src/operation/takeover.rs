@@ -7,7 +7,7 @@ use bronzeward_core::fence::{Generation, lease_from};
 use bronzeward_core::operation::{
     Operation, OperationState, Takeover, TakeoverRefusal, Taker, Unresolved, UnresolvedCause,
 };
-use bronzeward_core::principal::{By, Controller, Signed};
+use bronzeward_core::principal::{Controller, Signed};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::{DbTime, Span};
@@ -18,8 +18,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use crate::ingestion::ownership::superseded;
 use crate::operation::scene::{Owned, Refused, held, hold_machine_of, no_operation, whole};
 use crate::ports::store::{
-    Condition, EntryRow, Guard, JobReads, LockMode, NewEntry, OperationExtras, OperationReads,
-    StoreError, StoreTx, TimelineWrites, Written,
+    Condition, EntryRow, Guard, JobReads, LockMode, OperationExtras, OperationReads, StoreError,
+    StoreTx, Written,
 };
 use crate::request::acting::Acting;
 use crate::request::{Admitted, Answer, NotDone, Refused as RequestRefused, Rendered, Requests};
@@ -122,7 +122,7 @@ async fn write<R: Rules, T: StoreTx>(
     taken: &Unresolved,
     taking: &Taking,
 ) -> Result<Written, StoreError> {
-    let holding = OperationState::HOLDING.map(OperationState::as_str).to_vec();
+    let holding = OperationState::HOLDING.to_vec();
     let mut guard = Guard::new()
         .when(rules, Rule::TakeoverState, Condition::StateIn(holding))
         .when(

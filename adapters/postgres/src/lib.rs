@@ -16,6 +16,7 @@ mod head;
 mod head_writes;
 mod ingestion;
 mod job;
+mod joins;
 pub mod lock;
 mod locks;
 mod machine;

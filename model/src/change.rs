@@ -24,7 +24,7 @@ use crate::pg::Row;
 use crate::sched::ProcessId;
 use crate::store::authoring::{Act, Head, Idempotent, References, TokenOf};
 use crate::store::execution::{
-    Alerted, Answer, ApprovalRecord, AttemptRow, Drift, Operation, PlanRecord, Release,
+    Alerted, ApprovalRecord, AttemptRow, Drift, Operation, PlanRecord, Release, ResponseRecord,
 };
 
 /// A row before and after.
@@ -61,7 +61,7 @@ pub enum Change {
     Entry(MachineId, Changed<EntryRow>),
     Observation(Changed<Observation>),
     Attempt(Changed<AttemptRow>),
-    Response(Changed<Answer>),
+    Response(Changed<ResponseRecord>),
     Accounting(Changed<NewAccounting>),
     Drift(Changed<Drift>),
     Adoption(Changed<NewAdoption>),

@@ -1,85 +1,45 @@
 //! The adoption record: an operation created in `completed`, Applied and
 //! Desired, the record, and the bound drift record closed.
 
-use bronzeward_core::drift::Resolution;
-use bronzeward_core::plan::{Adopt, Terms};
-use bronzeward_engine::ports::store::{
-    AdoptionReads, AdoptionWrites, NewAdoption, OperationWrites,
-};
-use bronzeward_words::OperationKind;
-use bronzeward_words::id::{MachineId, OperationId, PlanId};
+use bronzeward_core::plan::Adopt;
+use bronzeward_core::plan::Terms;
+use bronzeward_engine::ports::store::{Insert, NewAdoption, Set};
+use bronzeward_engine::rows::AppliedRow;
 use diesel::prelude::*;
 
-use crate::convert::{Out, fault, opt_id};
-use crate::operation::one;
-use crate::schema::{adoption_record, machine_state, operation};
-use crate::store::{Access, PgRows, PgTx};
-use crate::time::Stamp;
+use crate::convert::{Out, fault, one};
+use crate::schema::machine_state;
+use crate::store::PgTx;
+use crate::stored::insert;
+use crate::stored::raw::Encode;
 
-impl<M: Access> AdoptionReads for PgRows<M> {
-    async fn operation_of_plan(&mut self, of: PlanId) -> Out<Option<OperationId>> {
-        let query = operation::table
-            .filter(operation::plan_id.eq(of.to_string()))
-            .select(operation::id);
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
-    }
-
-    async fn scope_holder(&mut self, of: MachineId) -> Out<Option<OperationId>> {
-        let query = operation::table
-            .filter(operation::machine_id.eq(of.to_string()))
-            .filter(operation::state.eq_any(crate::plan::HOLDING))
-            .filter(operation::retired.eq(false))
-            .select(operation::id);
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
-    }
-}
-
-impl AdoptionWrites for PgTx {
-    async fn insert_adoption(&mut self, new: &NewAdoption) -> Out<()> {
+impl Insert<NewAdoption> for PgTx {
+    async fn insert(&mut self, new: &NewAdoption) -> Out<()> {
         let bound = &new.binding;
         let Terms::Adopt(Adopt { import_base, .. }) = bound.terms else {
             return Err(fault());
         };
-        let machine = bound.machine.to_string();
-        let created = diesel::insert_into(operation::table).values((
-            operation::id.eq(new.operation.to_string()),
-            operation::kind.eq(OperationKind::Adopt.as_str()),
-            operation::state.eq("completed"),
-            operation::owner.eq(new.fence.owner.as_str().to_owned()),
-            operation::owner_gen.eq(new.fence.generation.0),
-            operation::owner_epoch.eq(new.fence.epoch.to_string()),
-            operation::cluster_id.eq(bound.cluster.to_string()),
-            operation::machine_id.eq(&machine),
-            operation::plan_id.eq(bound.id.to_string()),
-            operation::epoch.eq(new.fence.epoch.to_string()),
-            operation::created_at.eq(Stamp(new.at)),
-        ));
-        self.execute(created).await?;
-        let record = diesel::insert_into(adoption_record::table).values((
-            adoption_record::plan_id.eq(bound.id.to_string()),
-            adoption_record::operation_id.eq(new.operation.to_string()),
-            adoption_record::machine_id.eq(&machine),
-            adoption_record::revision.eq(new.revision.0),
-            adoption_record::release_id.eq(bound.release.to_string()),
-            adoption_record::import_base_revision_id.eq(import_base.to_string()),
-            adoption_record::baseline_digest.eq(new.applied.digest.as_bytes().to_vec()),
-            adoption_record::observation_id.eq(new.observation.to_string()),
-            adoption_record::controller.eq(new.fence.owner.as_str().to_owned()),
-            adoption_record::epoch.eq(new.fence.epoch.to_string()),
-            adoption_record::at.eq(Stamp(new.at)),
-        ));
-        self.execute(record).await?;
-        let desired = diesel::update(machine_state::table.find(&machine))
-            .set(machine_state::desired_release.eq(bound.release.to_string()));
+        self.insert(&new.operation_row()).await?;
+        insert!(self, adoption_record {
+            plan_id: bound.id,
+            operation_id: new.operation,
+            machine_id: bound.machine,
+            revision: new.revision,
+            release_id: bound.release,
+            import_base_revision_id: import_base,
+            baseline_digest: new.applied.digest,
+            observation_id: new.observation,
+            (controller, epoch): (&new.fence.owner, new.fence.epoch),
+            at: new.at,
+        })?;
+        let desired = diesel::update(machine_state::table.find(bound.machine.raw()))
+            .set(machine_state::desired_release.eq(bound.release.raw()));
         one(self.execute(desired).await?)?;
-        self.write_applied(bound.machine, &new.applied, new.operation)
-            .await?;
-        let Some((drift, closed)) = new.closed else {
-            return Ok(());
-        };
-        self.close_drift(bound.machine, drift, Resolution::Adopted, closed, new.at)
-            .await
+        let applied = AppliedRow::of(&new.applied, new.operation);
+        self.set(bound.machine, applied).await?;
+        match new.drift_end() {
+            Some(end) => self.set(bound.machine, end).await,
+            None => Ok(()),
+        }
     }
 }

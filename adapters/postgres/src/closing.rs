@@ -15,8 +15,9 @@ use bronzeward_words::id::RevisionId;
 use diesel::prelude::*;
 use diesel::sql_types::{BigInt, Binary, Jsonb, Nullable, Text};
 
-use crate::convert::{fault, id, source_revision};
+use crate::convert::{fault, id};
 use crate::session::{ConnectError, Limits, Session, Settings};
+use crate::stored::raw::Decode;
 use crate::tx::{Mode, Transaction};
 
 /// A source of an earlier version, and the claim of its ingestion.
@@ -119,7 +120,7 @@ impl Closing {
         let session = tx.commit_pinned().await?;
         let sources = found.iter().map(|row| {
             Ok(Source {
-                revision: source_revision(&row.revision)?,
+                revision: Decode::decode(row.revision.clone())?,
                 claim: id(&row.claim)?,
             })
         });

@@ -3,13 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::preflight::EarlierFailure;
-use bronzeward_engine::ports::store::{ContinuationReads, ContinuationWrites, NewContinuation};
+use bronzeward_engine::ports::store::{ContinuationReads, Insert, NewContinuation};
 use bronzeward_words::id::ReleaseId;
-use diesel::prelude::*;
+use diesel::QueryableByName;
 use diesel::sql_types::{Array, Bool, Text, Timestamptz};
 
 use crate::convert::{Out, id};
 use crate::store::{Access, PgRows, PgTx};
+use crate::stored::fact;
 use crate::time::Stamp;
 
 /// An operation ended with the last entry that moved it.
@@ -63,21 +64,18 @@ impl<M: Access> ContinuationReads for PgRows<M> {
     }
 }
 
-impl ContinuationWrites for PgTx {
-    async fn insert_continuation(&mut self, new: &NewContinuation) -> Out<()> {
-        use crate::schema::release_continuation::dsl;
-        let insert = diesel::insert_into(dsl::release_continuation).values((
-            dsl::operation_id.eq(new.failure.to_string()),
-            dsl::release_id.eq(new.release.to_string()),
-            dsl::machine_id.eq(new.machine.to_string()),
-            dsl::revision.eq(new.revision.0),
-            dsl::principal_id.eq(new.by.principal.to_string()),
-            dsl::role.eq(new.by.role.as_str()),
-            dsl::reason.eq(new.reason.clone()),
-            dsl::epoch.eq(new.epoch.to_string()),
-            dsl::act_id.eq(new.act.to_string()),
-            dsl::at.eq(Stamp(new.at)),
-        ));
-        self.execute(insert).await.map(drop)
+impl Insert<NewContinuation> for PgTx {
+    async fn insert(&mut self, new: &NewContinuation) -> Out<()> {
+        fact!(
+            self,
+            new,
+            release_continuation {
+                operation_id: new.failure,
+                release_id: new.release,
+                machine_id: new.machine,
+                revision: new.revision,
+                reason: new.reason
+            }
+        )
     }
 }

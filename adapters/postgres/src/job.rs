@@ -1,180 +1,184 @@
-//! Operations as rows, and publish and ingest jobs' writes.
+//! The rows of operations of every kind.
 
-use bronzeward_core::fence::Fence;
-use bronzeward_core::revision::Revision;
-use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    Guard, JobEnd, JobReads, JobWrites, NewJob, NewWork, OperationFilter, Page, Paged, Written,
+    Find, Guard, Insert, List, OperationChange, OperationFilter, OperationOf, Page, Paged, Read,
+    Save, Unended, Written,
 };
 use bronzeward_engine::rows::OperationRow;
-use bronzeward_words::id::{DraftId, IngestionId, OperationId};
+use bronzeward_words::OperationKind;
+use bronzeward_words::id::OperationId;
 use diesel::prelude::*;
 
-use crate::convert::{Out, json, opt_id};
-use crate::guard::{predicate, written};
+use crate::convert::Out;
 use crate::page::begin;
-use crate::records::Operation;
+use crate::plan::HOLDING;
 use crate::schema::{operation, plan};
 use crate::store::{Access, PgRows, PgTx};
-use crate::time::{Stamp, clock_timestamp};
+use crate::stored::raw::{Decode, Encode, Gather};
+use crate::stored::spelling::texts;
+use crate::stored::{Stored, changes, insert, loaded, narrow, save, values};
+use crate::time::clock_timestamp;
 
-impl<M: Access> JobReads for PgRows<M> {
-    async fn operation(&mut self, id: OperationId) -> Out<Option<OperationRow>> {
-        let query = operation::table
-            .find(id.to_string())
-            .select(Operation::as_select());
-        let found: Option<Operation> = self.optional(query).await?;
-        found.map(OperationRow::try_from).transpose()
+texts!(OperationKind);
+
+loaded!(OperationRow in operation {
+    id,
+    kind,
+    state,
+    fence: (owner, owner_gen, owner_epoch),
+    lease_until,
+    cluster: cluster_id,
+    machine: machine_id,
+    plan: plan_id,
+    draft: (draft_id, draft_revision),
+    claim: claim_id,
+    classified: (classified_revision, classified_gen),
+    last_event,
+    result_release,
+    result_import_base,
+    error,
+    created_by: (created_by, created_role),
+    epoch,
+    created_at,
+} by OperationId);
+/// An operation without an owner has a generation all the same.
+impl Gather for (Option<String>, i64, Option<String>) {
+    type Whole = (String, i64, String);
+    fn gather(self) -> Out<Option<Self::Whole>> {
+        let (owner, generation, epoch) = self;
+        let owned = (owner, epoch).gather()?;
+        Ok(owned.map(|(owner, epoch)| (owner, generation, epoch)))
     }
+}
 
-    async fn operations(
+/// A stored problem is served as its text.
+impl Decode<serde_json::Value> for String {
+    fn decode(json: serde_json::Value) -> Out<Self> {
+        Ok(json.to_string())
+    }
+}
+
+/// The states of a job that has not ended.
+const ACTIVE: [&str; 2] = ["queued", "running"];
+
+impl<M: Access> Read<OperationOf, OperationId> for PgRows<M> {
+    async fn read(&mut self, of: OperationOf) -> Out<Option<OperationId>> {
+        use operation::dsl;
+        let all = operation::table.select(dsl::id).into_boxed();
+        let holds = dsl::state.eq_any(HOLDING).and(dsl::retired.eq(false));
+        let query = match of {
+            OperationOf::Plan(id) => all.filter(dsl::plan_id.eq(id.raw())),
+            OperationOf::Claim(id) => all.filter(dsl::claim_id.eq(id.raw())),
+            OperationOf::Scope(id) => all.filter(dsl::machine_id.eq(id.raw())).filter(holds),
+            OperationOf::Rollout(id) => all.filter(dsl::cluster_id.eq(id.raw())).filter(holds),
+            OperationOf::Draft(id) => all
+                .filter(dsl::draft_id.eq(id.raw()))
+                .filter(dsl::kind.eq("publish"))
+                .filter(dsl::state.eq_any(ACTIVE))
+                .order(dsl::seq.desc())
+                .limit(1),
+            OperationOf::Queue => {
+                let lapsed = dsl::lease_until.assume_not_null().le(clock_timestamp());
+                let lapsed = dsl::state.eq("running").and(lapsed);
+                all.filter(dsl::kind.eq("publish"))
+                    .filter(dsl::state.eq("queued").or(lapsed))
+                    .order(dsl::seq)
+                    .limit(1)
+            }
+        };
+        self.row(query).await
+    }
+}
+
+impl<M: Access> Find<Unended, OperationRow> for PgRows<M> {
+    async fn find(&mut self, which: &Unended) -> Out<Vec<OperationRow>> {
+        use operation::dsl;
+        let all = operation::table.select(OperationRow::COLUMNS).into_boxed();
+        let query = match which {
+            Unended::Jobs => all
+                .filter(dsl::kind.eq_any(["publish", "ingest"]))
+                .filter(dsl::state.eq_any(ACTIVE)),
+            Unended::Ingestion(draft, revision) => all
+                .filter(dsl::draft_id.eq(draft.raw()))
+                .filter(dsl::draft_revision.eq(revision.0))
+                .filter(dsl::kind.eq("ingest"))
+                .filter(dsl::state.eq("running")),
+            Unended::OfPlans => all
+                .filter(dsl::state.eq_any(HOLDING))
+                .filter(dsl::retired.eq(false)),
+        };
+        self.rows(query.order(dsl::id)).await
+    }
+}
+
+impl<M: Access> List<OperationFilter, OperationId, OperationRow> for PgRows<M> {
+    async fn list(
         &mut self,
         filter: &OperationFilter,
         page: &Page<OperationId>,
     ) -> Out<Paged<OperationRow>> {
-        use operation::dsl;
-        let mut query = dsl::operation.select(Operation::as_select()).into_boxed();
-        if let Some(plan) = filter.plan {
-            query = query.filter(dsl::plan_id.eq(plan.to_string()));
-        }
-        if let Some(machine) = filter.machine {
-            query = query.filter(dsl::machine_id.eq(machine.to_string()));
-        }
-        if let Some(state) = &filter.state {
-            query = query.filter(dsl::state.eq(state.clone()));
-        }
-        if let Some(kind) = &filter.kind {
-            query = query.filter(dsl::kind.eq(kind.clone()));
-        }
-        if let Some(cluster) = filter.cluster {
-            query = query.filter(dsl::cluster_id.eq(cluster.to_string()));
-        }
+        let mut query = operation::table.select(OperationRow::COLUMNS).into_boxed();
+        narrow!(
+            query,
+            operation {
+                plan_id: filter.plan,
+                machine_id: filter.machine,
+                state: filter.state,
+                kind: filter.kind,
+                cluster_id: filter.cluster
+            }
+        );
         if let Some(release) = filter.release {
-            let plans = plan::table.filter(plan::release_id.eq(release.to_string()));
-            query = query.filter(dsl::plan_id.eq_any(plans.select(plan::id.nullable())));
+            let plans = plan::table.filter(plan::release_id.eq(release.raw()));
+            query = query.filter(operation::plan_id.eq_any(plans.select(plan::id.nullable())));
         }
-        let query = begin(query, page, "operation", "created_at");
-        let rows: Vec<Operation> = self.load(query.limit(i64::from(page.limit) + 1)).await?;
-        let rows = rows.into_iter().map(OperationRow::try_from);
-        Ok(Paged::from_overfetched(
-            rows.collect::<Out<Vec<_>>>()?,
-            page.limit,
-        ))
-    }
-
-    async fn operation_of_claim(&mut self, claim: IngestionId) -> Out<Option<OperationId>> {
-        let query = operation::table
-            .filter(operation::claim_id.eq(claim.to_string()))
-            .select(operation::id);
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
-    }
-
-    async fn publish_candidate(&mut self) -> Out<Option<OperationId>> {
-        use operation::dsl;
-        let lapsed = dsl::lease_until.assume_not_null().le(clock_timestamp());
-        let query = dsl::operation
-            .filter(dsl::kind.eq("publish"))
-            .filter(
-                dsl::state
-                    .eq("queued")
-                    .or(dsl::state.eq("running").and(lapsed)),
-            )
-            .select(dsl::id)
-            .order(dsl::seq)
-            .limit(1);
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
-    }
-
-    async fn active_ingestion(
-        &mut self,
-        draft: DraftId,
-        revision: Revision,
-    ) -> Out<Option<OperationRow>> {
-        use operation::dsl;
-        let query = dsl::operation
-            .filter(dsl::draft_id.eq(draft.to_string()))
-            .filter(dsl::draft_revision.eq(revision.0))
-            .filter(dsl::kind.eq("ingest"))
-            .filter(dsl::state.eq("running"))
-            .select(Operation::as_select());
-        let found: Option<Operation> = self.optional(query).await?;
-        found.map(OperationRow::try_from).transpose()
+        self.page(begin(query, page, "operation", "created_at"), page)
+            .await
     }
 }
 
-impl JobWrites for PgTx {
-    async fn insert_job(&mut self, job: &NewJob, at: DbTime) -> Out<()> {
-        use operation::dsl;
-        let common = (
-            dsl::id.eq(job.id.to_string()),
-            dsl::cluster_id.eq(job.cluster.to_string()),
-            dsl::draft_id.eq(job.bound.draft.to_string()),
-            dsl::draft_revision.eq(job.bound.revision.0),
-            dsl::created_by.eq(job.by.principal.to_string()),
-            dsl::created_role.eq(job.by.role.as_str()),
-            dsl::epoch.eq(job.epoch.to_string()),
-            dsl::created_at.eq(Stamp(at)),
+impl Insert<OperationRow> for PgTx {
+    async fn insert(&mut self, new: &OperationRow) -> Out<()> {
+        let own = values!(operation {
+            id: new.id,
+            kind: new.kind,
+            state: new.state,
+            lease_until: new.lease_until,
+            cluster_id: new.cluster,
+            machine_id: new.machine,
+            plan_id: new.plan,
+            (draft_id, draft_revision): new.draft,
+            claim_id: new.claim,
+            (created_by, created_role): new.created_by,
+            epoch: new.epoch,
+            created_at: new.created_at,
+        });
+        let (owner, generation, epoch) = new.fence.raw();
+        let owner = (
+            operation::owner.eq(owner),
+            generation.map(|it| operation::owner_gen.eq(it)),
+            operation::owner_epoch.eq(epoch),
         );
-        let insert = diesel::insert_into(dsl::operation);
-        match &job.work {
-            NewWork::Publish => {
-                let kind = (dsl::kind.eq("publish"), dsl::state.eq("queued"));
-                self.execute(insert.values((common, kind))).await.map(drop)
-            }
-            NewWork::Ingest {
-                machine,
-                claim,
-                fence,
-                lease_until,
-            } => {
-                let own = (
-                    dsl::kind.eq("ingest"),
-                    dsl::state.eq("running"),
-                    dsl::machine_id.eq(machine.to_string()),
-                    dsl::claim_id.eq(claim.to_string()),
-                    dsl::owner.eq(fence.owner.as_str().to_owned()),
-                    dsl::owner_gen.eq(fence.generation.0),
-                    dsl::owner_epoch.eq(fence.epoch.to_string()),
-                    dsl::lease_until.eq(Stamp(*lease_until)),
-                );
-                self.execute(insert.values((common, own))).await.map(drop)
-            }
-        }
+        insert!(self, operation, (own, owner))
     }
+}
 
-    async fn own_job(
+impl Save<OperationId, OperationChange> for PgTx {
+    async fn save(
         &mut self,
-        id: OperationId,
+        of: OperationId,
         guard: &Guard,
-        fence: &Fence,
-        lease_until: DbTime,
+        change: OperationChange,
     ) -> Out<Written> {
-        let row = operation::table.find(id.to_string());
-        let update = diesel::update(row.filter(predicate(guard)?)).set((
-            operation::state.eq("running"),
-            operation::owner.eq(fence.owner.as_str().to_owned()),
-            operation::owner_gen.eq(fence.generation.0),
-            operation::owner_epoch.eq(fence.epoch.to_string()),
-            operation::lease_until.eq(Stamp(lease_until)),
-        ));
-        written(self.execute(update).await?)
-    }
-
-    async fn finish_job(&mut self, id: OperationId, guard: &Guard, end: &JobEnd) -> Out<Written> {
-        let (state, release, base, error) = match end {
-            JobEnd::Published(release) => ("succeeded", Some(release.to_string()), None, None),
-            JobEnd::Ingested(base) => ("succeeded", None, Some(base.to_string()), None),
-            JobEnd::Failed(problem) => ("failed", None, None, Some(json(&problem.to_member()))),
-        };
-        let row = operation::table.find(id.to_string());
-        let update = diesel::update(row.filter(predicate(guard)?)).set((
-            operation::state.eq(state),
-            operation::result_release.eq(release),
-            operation::result_import_base.eq(base),
-            operation::error.eq(error),
-        ));
-        written(self.execute(update).await?)
+        let next = changes!(operation {
+            state: change.state,
+            (owner, owner_gen, owner_epoch): change.fence,
+            lease_until: change.lease_until,
+            classification: change.classified.map(|it| it.map(|_| "safe-to-retry")),
+            (classified_revision, classified_gen): change.classified,
+            (result_release, result_import_base): change.result,
+            error: change.error,
+        });
+        save!(self, operation, of, guard, next)
     }
 }

@@ -4,45 +4,32 @@
 //! becomes one statement per run of equal modes. All go in the order of the identifiers, so
 //! that two acts never deadlock on them.
 
-use std::collections::BTreeMap;
-
-use bronzeward_engine::ports::store::LockMode;
-
 /// Loads a query under the clause of a mode; `None` reads unlocked, which only a dropped
 /// rule asks for. The query says its own order, and its key must not change under it: the
 /// server locks rows in the order in which it returns them.
 #[macro_export]
 macro_rules! load_locked {
-    ($transaction:expr, $query:expr, $mode:expr) => {{
+    ($transaction:ident, $query:expr, $mode:expr) => {
+        $crate::load_locked!($transaction.load, $query, $mode)
+    };
+    ($transaction:ident.$load:ident, $query:expr, $mode:expr) => {{
         use ::bronzeward_engine::ports::store::LockMode;
         use ::diesel::QueryDsl as _;
         match $mode {
-            Some(LockMode::KeyShare) => $transaction.load($query.for_key_share()).await,
-            Some(LockMode::Share) => $transaction.load($query.for_share()).await,
-            Some(LockMode::NoKeyUpdate) => $transaction.load($query.for_no_key_update()).await,
-            Some(LockMode::Update) => $transaction.load($query.for_update()).await,
-            None => $transaction.load($query).await,
+            Some(LockMode::KeyShare) => $transaction.$load($query.for_key_share()).await,
+            Some(LockMode::Share) => $transaction.$load($query.for_share()).await,
+            Some(LockMode::NoKeyUpdate) => $transaction.$load($query.for_no_key_update()).await,
+            Some(LockMode::Update) => $transaction.$load($query.for_update()).await,
+            None => $transaction.$load($query).await,
         }
     }};
 }
 
-/// Cuts rows into runs of one mode, keeping the order of the identifiers.
-pub fn runs<K: Ord + Clone>(
-    rows: &BTreeMap<K, Option<LockMode>>,
-) -> Vec<(Option<LockMode>, Vec<K>)> {
-    let mut runs: Vec<(Option<LockMode>, Vec<K>)> = Vec::new();
-    for (key, mode) in rows {
-        match runs.last_mut() {
-            Some((last, keys)) if last == mode => keys.push(key.clone()),
-            _ => runs.push((*mode, vec![key.clone()])),
-        }
-    }
-    runs
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use std::collections::BTreeMap;
+
+    use bronzeward_engine::ports::store::{LockMode, runs};
     use quickcheck::quickcheck;
 
     fn mode(number: u8) -> Option<LockMode> {

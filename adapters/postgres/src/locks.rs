@@ -4,34 +4,77 @@
 //! one statement goes out per run of equal modes, in identifier order.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::Display;
 use std::time::Duration;
 
 use bronzeward_core::dependency::status::Progress;
+use bronzeward_core::principal::Principal;
 use bronzeward_core::recovery::Installation;
+use bronzeward_core::release::StatusRow;
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{DependencyRow, LockMode, Locks, Select, StoreError};
+use bronzeward_engine::ports::store::{Lock, LockMode, Locks, RequestReads, Select, runs};
 use bronzeward_engine::rows::{
-    ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
+    ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
 };
-use bronzeward_words::id::HeadId;
 use bronzeward_words::id::{
-    ApprovalId, ClusterId, DependencyId, DraftId, IngestionId, OperationId, PlanId, PrincipalId,
+    ClusterId, DraftId, HeadId, IngestionId, OperationId, PlanId, PrincipalId,
 };
 use diesel::prelude::*;
 
 use crate::advisory::{AdvisoryLock, Class, Hold};
-use crate::convert::Out;
+use crate::convert::{Out, fault};
 use crate::load_locked;
-use crate::lock::runs;
-use crate::records;
-use crate::schema;
+use crate::machine::MACHINE;
+use crate::schema::{
+    draft, head, installation_state, machine, operation, plan_state, principal, staging_claim,
+};
 use crate::store::PgTx;
-use crate::time::{Stamp, clock_timestamp, transaction_timestamp};
+use crate::stored::Stored;
+use crate::stored::raw::{Encode, raws};
+use crate::time::{Stamp, transaction_timestamp};
 
-pub(crate) fn texts<T: Display>(ids: impl IntoIterator<Item = T>) -> Vec<String> {
-    ids.into_iter().map(|id| id.to_string()).collect()
+/// The rows of these keys under a lock, in the order of the keys.
+macro_rules! in_order {
+    ($tx:ident, $row:ident in $table:ident.$key:ident, $keys:expr, $mode:expr) => {{
+        let rows = $table::table.filter($table::$key.eq_any(raws($keys)));
+        let query = rows.order($table::$key).select($row::COLUMNS);
+        let rows: Vec<$row> = load_locked!($tx.rows, query, $mode)?;
+        rows
+    }};
+}
+
+macro_rules! locked {
+    ($($id:ty => $row:ident in $table:ident.$key:ident;)+) => {$(
+        impl Lock<$id, $row> for PgTx {
+            async fn lock_rows(
+                &mut self,
+                keys: &BTreeSet<$id>,
+                mode: Option<LockMode>,
+            ) -> Out<Vec<$row>> {
+                Ok(in_order!(self, $row in $table.$key, keys, mode))
+            }
+        }
+    )+};
+}
+
+locked! {
+    DraftId => DraftRow in draft.id;
+    IngestionId => ClaimRow in staging_claim.id;
+    PlanId => PlanStateRow in plan_state.plan_id;
+    OperationId => OperationRow in operation.id;
+}
+
+impl PgTx {
+    /// Has the server end this transaction where it stands still for longer.
+    async fn limit(&mut self, most: Option<Duration>) -> Out<()> {
+        let Some(most) = most else { return Ok(()) };
+        let most = most.as_millis();
+        let limits = format!(
+            "SET LOCAL statement_timeout = {most}; \
+             SET LOCAL idle_in_transaction_session_timeout = {most}"
+        );
+        self.tx.batch(&limits).await
+    }
 }
 
 impl Locks for PgTx {
@@ -53,14 +96,8 @@ impl Locks for PgTx {
                 .lock(AdvisoryLock::of(Class::Installation), hold)
                 .await?;
         }
-        use schema::installation_state::dsl;
-        let query = dsl::installation_state.select((dsl::current_epoch, dsl::recovery_mode));
-        let mut rows: Vec<(String, bool)> = load_locked!(self, query, mode)?;
-        let (epoch, recovery_mode) = rows.pop().ok_or_else(crate::convert::fault)?;
-        Ok(Installation {
-            epoch: crate::convert::id(&epoch)?,
-            recovery_mode,
-        })
+        let query = installation_state::table.select(Installation::COLUMNS);
+        load_locked!(self.row, query, mode)?.ok_or_else(fault)
     }
 
     async fn lock_machines(
@@ -69,144 +106,43 @@ impl Locks for PgTx {
         row_mode: Option<LockMode>,
         state_mode: Option<LockMode>,
     ) -> Out<Vec<MachineRow>> {
-        use schema::{machine, machine_state};
-        let fields = records::Machine::as_select();
+        let all = machine::table.order(machine::id).select(MACHINE);
         let machines = match select {
-            Select::Ids(ids) => load_locked!(
-                self,
-                machine::table
-                    .filter(machine::id.eq_any(texts(ids)))
-                    .order(machine::id)
-                    .select(fields),
-                row_mode
-            ),
-            Select::Cluster(cluster) => load_locked!(
-                self,
-                machine::table
-                    .filter(machine::cluster_id.eq(cluster.to_string()))
-                    .order(machine::id)
-                    .select(fields),
-                row_mode
-            ),
-            Select::All => load_locked!(
-                self,
-                machine::table.order(machine::id).select(fields),
-                row_mode
-            ),
+            Select::Ids(ids) => {
+                load_locked!(self, all.filter(machine::id.eq_any(raws(ids))), row_mode)
+            }
+            Select::Cluster(of) => {
+                load_locked!(self, all.filter(machine::cluster_id.eq(of.raw())), row_mode)
+            }
+            Select::All => load_locked!(self, all, row_mode),
         }?;
-        // States are read by a statement after the machines' locks: under READ COMMITTED a
-        // join would return what it read before it waited.
-        let ids: Vec<String> = machines.iter().map(|machine| machine.id.clone()).collect();
-        let states = load_locked!(
-            self,
-            machine_state::table
-                .filter(machine_state::machine_id.eq_any(ids))
-                .order(machine_state::machine_id)
-                .select(records::MachineState::as_select()),
-            state_mode
-        )?;
-        self.with_clusters(machines, states).await
+        self.with_states(machines, state_mode).await
     }
 
     async fn lock_heads(
         &mut self,
         heads: &BTreeMap<HeadId, Option<LockMode>>,
     ) -> Out<Vec<HeadRow>> {
-        use schema::head::dsl;
         let mut rows = Vec::new();
         for (mode, ids) in runs(heads) {
-            let query = dsl::head
-                .filter(dsl::id.eq_any(texts(ids)))
-                .order(dsl::id)
-                .select(records::Head::as_select());
-            rows.extend(load_locked!(self, query, mode)?);
+            rows.extend(in_order!(self, HeadRow in head.id, ids, mode));
         }
-        rows.into_iter().map(HeadRow::try_from).collect()
-    }
-
-    async fn lock_draft(&mut self, draft: DraftId, mode: LockMode) -> Out<Option<DraftRow>> {
-        use schema::draft::dsl;
-        let query = dsl::draft
-            .filter(dsl::id.eq(draft.to_string()))
-            .select(records::Draft::as_select());
-        let mut rows = load_locked!(self, query, Some(mode))?;
-        rows.pop().map(DraftRow::try_from).transpose()
-    }
-
-    async fn lock_claims(
-        &mut self,
-        claims: &BTreeSet<IngestionId>,
-        mode: Option<LockMode>,
-    ) -> Out<Vec<ClaimRow>> {
-        use schema::staging_claim::dsl;
-        let query = dsl::staging_claim
-            .filter(dsl::id.eq_any(texts(claims)))
-            .order(dsl::id)
-            .select(records::Claim::as_select());
-        let rows = load_locked!(self, query, mode)?;
-        rows.into_iter().map(ClaimRow::try_from).collect()
+        Ok(rows)
     }
 
     async fn lock_principals(
         &mut self,
         principals: &BTreeMap<PrincipalId, Option<LockMode>>,
     ) -> Out<Vec<PrincipalRow>> {
-        use schema::principal::dsl;
         let mut rows = Vec::new();
         for (mode, ids) in runs(principals) {
-            let query = dsl::principal
-                .filter(dsl::id.eq_any(texts(ids)))
-                .order(dsl::id)
-                .select(records::PrincipalRecord::as_select());
-            rows.extend(load_locked!(self, query, mode)?);
+            rows.extend(in_order!(self, Principal in principal.id, ids, mode));
         }
         self.with_tokens(rows).await
     }
 
-    async fn lock_approvals(
-        &mut self,
-        approvals: &BTreeSet<ApprovalId>,
-        mode: Option<LockMode>,
-    ) -> Out<Vec<ApprovalRow>> {
-        use schema::approval::dsl;
-        let query = dsl::approval
-            .filter(dsl::id.eq_any(texts(approvals)))
-            .order(dsl::id)
-            .select(records::Approval::as_select());
-        let rows = load_locked!(self, query, mode)?;
-        self.with_revocations(rows).await
-    }
-
-    async fn lock_plan_states(
-        &mut self,
-        plans: &BTreeSet<PlanId>,
-        mode: Option<LockMode>,
-    ) -> Out<Vec<PlanStateRow>> {
-        use schema::plan_state::dsl;
-        let query = dsl::plan_state
-            .filter(dsl::plan_id.eq_any(texts(plans)))
-            .order(dsl::plan_id)
-            .select(records::PlanState::as_select());
-        let rows = load_locked!(self, query, mode)?;
-        rows.into_iter().map(PlanStateRow::try_from).collect()
-    }
-
-    async fn lock_operations(
-        &mut self,
-        operations: &BTreeSet<OperationId>,
-        mode: Option<LockMode>,
-    ) -> Out<Vec<OperationRow>> {
-        use schema::operation::dsl;
-        let query = dsl::operation
-            .filter(dsl::id.eq_any(texts(operations)))
-            .order(dsl::id)
-            .select(records::Operation::as_select());
-        let rows = load_locked!(self, query, mode)?;
-        rows.into_iter().map(OperationRow::try_from).collect()
-    }
-
     async fn lock_rollout(&mut self, cluster: ClusterId) -> Out<()> {
-        use schema::rollout::dsl;
+        use crate::schema::rollout::dsl;
         let query = dsl::rollout
             .filter(dsl::cluster_id.eq(cluster.to_string()))
             .select(dsl::cluster_id);
@@ -214,20 +150,21 @@ impl Locks for PgTx {
         if rows.len() == 1 {
             Ok(())
         } else {
-            Err(crate::convert::fault())
+            Err(fault())
         }
     }
 
-    async fn lock_dependency(
+    async fn hold_statuses(
         &mut self,
-        dependency: DependencyId,
+        objects: &BTreeSet<String>,
         mode: Option<LockMode>,
-    ) -> Out<Option<DependencyRow>> {
-        self.dependency_locked(dependency, mode).await
+    ) -> Out<Vec<StatusRow>> {
+        self.status_rows(objects, mode).await
     }
 
     async fn try_lock_alert_log(&mut self, most: Option<Duration>) -> Out<bool> {
-        self.alert_log_tried(most).await
+        self.limit(most).await?;
+        self.tx.try_lock(AdvisoryLock::of(Class::AlertLog)).await
     }
 
     async fn lock_monitor(
@@ -235,7 +172,8 @@ impl Locks for PgTx {
         mode: Option<LockMode>,
         most: Option<Duration>,
     ) -> Out<Progress> {
-        self.monitor_locked(mode, most).await
+        self.limit(most).await?;
+        self.monitor_row(mode).await
     }
 
     async fn lock_acts(&mut self, ordered: bool) -> Out<DbTime> {
@@ -244,16 +182,15 @@ impl Locks for PgTx {
                 .lock(AdvisoryLock::of(Class::ActOrder), Hold::Exclusive)
                 .await?;
         }
-        self.now().await
+        self.clock().await
     }
 
-    async fn now(&mut self) -> Result<DbTime, StoreError> {
-        let at: Stamp = self.one(diesel::select(clock_timestamp())).await?;
-        Ok(at.0)
-    }
-
-    async fn began(&mut self) -> Result<DbTime, StoreError> {
+    async fn began(&mut self) -> Out<DbTime> {
         let at: Stamp = self.one(diesel::select(transaction_timestamp())).await?;
         Ok(at.0)
+    }
+
+    async fn check_release(&mut self) -> Out<()> {
+        Box::pin(self.tx.batch("SET CONSTRAINTS ALL IMMEDIATE")).await
     }
 }

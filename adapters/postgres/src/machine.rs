@@ -1,122 +1,205 @@
 //! Clusters and machines.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::machine::{IdentityKey, TalosClusterId};
+use bronzeward_core::principal::Signed;
 use bronzeward_core::recovery::scope::ScopeState;
+use bronzeward_core::revision::{BaselineRevision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    ClusterRow, EndpointChange, InventoryReads, InventoryWrites, NewCluster, NewMachine, Page,
-    Paged,
+    AllClusters, ClusterRow, Desired, EndpointChange, Find, Insert, InsertWith, InventoryReads,
+    LastEndpointChange, List, LockMode, MachineBy, MachineFilter, NewCluster, NewMachine, Page,
+    Paged, Read, ScopeIn, Set,
 };
-use bronzeward_engine::rows::MachineRow;
-use bronzeward_words::id::{ClusterId, MachineId};
+use bronzeward_engine::rows::{AppliedRow, MachineRow, MachineStateRow};
+use bronzeward_words::AppliedSource;
+use bronzeward_words::id::{ClusterId, MachineId, OperationId, ReleaseId};
 use bronzeward_words::name::MachineName;
 use diesel::prelude::*;
 
-use crate::convert::{Out, fault, id, opt_id};
+use crate::convert::{Out, fault, one};
+use crate::load_locked;
 use crate::page::begin;
-use crate::records::{Machine, MachineState};
 use crate::schema::{cluster, machine, machine_endpoint_change, machine_state, operation};
 use crate::store::{Access, PgRows, PgTx};
-use crate::time::Stamp;
+use crate::stored::raw::{Decode, Encode, RawOf, raws};
+use crate::stored::spelling::{parts, texts};
+use crate::stored::{Stored, fact, insert, loaded, narrow, revise, stored};
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = cluster)]
-struct Cluster {
-    id: String,
-    name: String,
-    endpoint: String,
-    contract: String,
-    talos_cluster_id: String,
-    created_by: String,
-    created_at: Stamp,
-}
+texts!(AppliedSource);
 
-impl Cluster {
-    fn row(self) -> Out<ClusterRow> {
-        Ok(ClusterRow {
-            id: id(&self.id)?,
-            name: self.name,
-            endpoint: self.endpoint,
-            contract: self.contract,
-            talos_cluster: TalosClusterId::parse(&self.talos_cluster_id).map_err(|_| fault())?,
-            created_by: id(&self.created_by)?,
-            created_at: self.created_at.0,
-        })
+parts!(AppliedRow {
+    release: ReleaseId,
+    digest: [u8; 32],
+    source: AppliedSource,
+    operation: OperationId,
+    baseline: BaselineRevision
+});
+
+impl Decode<(String, Option<String>)> for ScopeState {
+    fn decode((state, epoch): (String, Option<String>)) -> Out<Self> {
+        Self::from_row(&state, Decode::decode(epoch)?).ok_or_else(fault)
     }
 }
+
+impl Encode for ScopeIn {
+    type Raw = (String, Option<String>);
+    fn raw(&self) -> Self::Raw {
+        let Self(state, epoch) = *self;
+        let since = (state != ScopeState::Normal).then_some(epoch);
+        (state.as_str(), since).raw()
+    }
+}
+
+stored!(ClusterRow in cluster {
+    id,
+    name,
+    endpoint,
+    contract,
+    talos_cluster: talos_cluster_id,
+    created_by,
+    created_at,
+} by ClusterId);
+loaded!(MachineRow in machine {
+    id,
+    cluster: cluster_id,
+    name,
+    key: (smbios_uuid, talos_node_id),
+    serial,
+    platform,
+    endpoint: talos_endpoint,
+    frozen,
+    scope: (scope_state, scope_epoch),
+    timeline: revision_counter,
+    created_at,
+} beside (talos_cluster: TalosClusterId, state: MachineStateRow));
+loaded!(MachineStateRow in machine_state {
+    desired: desired_release,
+    applied: (
+        applied_release, applied_digest, applied_source, applied_operation, baseline_revision
+    ),
+    revision,
+});
+
+/// A machine's own columns, behind those by which its state and its cluster are found.
+pub(crate) const MACHINE: Columns = (machine::id, machine::cluster_id, MachineRow::COLUMNS);
+type Columns = (
+    machine::id,
+    machine::cluster_id,
+    <MachineRow as Stored>::Columns,
+);
 
 impl<M: Access> PgRows<M> {
-    /// Machines with their clusters' Talos ids and their states, in the order given.
-    pub(crate) async fn with_clusters(
+    /// Machines with their states and their clusters' Talos ids, in the order given. These are
+    /// statements of their own: after a wait for a machine's lock, a join would return what it read
+    /// before it waited.
+    pub(crate) async fn with_states(
         &mut self,
-        machines: Vec<Machine>,
-        states: Vec<MachineState>,
+        machines: Vec<RawOf<Columns>>,
+        mode: Option<LockMode>,
     ) -> Out<Vec<MachineRow>> {
-        let ids: Vec<&str> = machines
-            .iter()
-            .map(|machine| machine.cluster_id.as_str())
-            .collect();
-        let talos: BTreeMap<String, String> = self
-            .load(
-                cluster::table
-                    .filter(cluster::id.eq_any(ids))
-                    .select((cluster::id, cluster::talos_cluster_id)),
-            )
-            .await?
-            .into_iter()
-            .collect();
-        let mut states: BTreeMap<String, MachineState> = states
-            .into_iter()
-            .map(|state| (state.machine_id.clone(), state))
-            .collect();
-        machines
-            .into_iter()
-            .map(|machine| {
-                let talos = talos.get(&machine.cluster_id).ok_or_else(fault)?;
-                let state = states.remove(&machine.id).ok_or_else(fault)?;
-                machine.row(talos, state)
-            })
-            .collect()
+        let ids = raws(machines.iter().map(|(id, ..)| id));
+        let query = machine_state::table
+            .filter(machine_state::machine_id.eq_any(ids))
+            .order(machine_state::machine_id)
+            .select((machine_state::machine_id, MachineStateRow::COLUMNS));
+        let states: Vec<(String, MachineStateRow)> = load_locked!(self.rows, query, mode)?;
+        let ids = raws(machines.iter().map(|(_, cluster, _)| cluster));
+        let query = cluster::table
+            .filter(cluster::id.eq_any(ids))
+            .select((cluster::id, cluster::talos_cluster_id));
+        let talos: Vec<(String, TalosClusterId)> = self.rows(query).await?;
+        let (mut states, talos) = (BTreeMap::from_iter(states), BTreeMap::from_iter(talos));
+        let rows = machines.into_iter().map(|(id, cluster, row)| {
+            let talos = talos.get(&cluster).ok_or_else(fault)?;
+            MachineRow::decode((row, talos.clone(), states.remove(&id).ok_or_else(fault)?))
+        });
+        rows.collect()
     }
+}
 
-    async fn with_states(&mut self, machines: Vec<Machine>) -> Out<Vec<MachineRow>> {
-        let ids: Vec<&str> = machines.iter().map(|machine| machine.id.as_str()).collect();
-        let states = self
-            .load(
-                machine_state::table
-                    .filter(machine_state::machine_id.eq_any(ids))
-                    .select(MachineState::as_select()),
-            )
-            .await?;
-        self.with_clusters(machines, states).await
+impl<M: Access> Read<TalosClusterId, ClusterId> for PgRows<M> {
+    async fn read(&mut self, talos: TalosClusterId) -> Out<Option<ClusterId>> {
+        let row = cluster::table.filter(cluster::talos_cluster_id.eq(talos.raw()));
+        self.row(row.select(cluster::id)).await
+    }
+}
+
+impl<M: Access> List<AllClusters, ClusterId, ClusterRow> for PgRows<M> {
+    async fn list(&mut self, _: &AllClusters, page: &Page<ClusterId>) -> Out<Paged<ClusterRow>> {
+        let query = cluster::table.select(ClusterRow::COLUMNS).into_boxed();
+        self.page(begin(query, page, "cluster", "created_at"), page)
+            .await
+    }
+}
+
+impl<M: Access> Read<MachineId, MachineRow> for PgRows<M> {
+    async fn read(&mut self, of: MachineId) -> Out<Option<MachineRow>> {
+        let row = machine::table.find(of.raw());
+        let rows = self.load(row.select(MACHINE)).await?;
+        Ok(self.with_states(rows, None).await?.pop())
+    }
+}
+
+impl<M: Access> Find<Vec<MachineId>, MachineRow> for PgRows<M> {
+    async fn find(&mut self, ids: &Vec<MachineId>) -> Out<Vec<MachineRow>> {
+        let query = machine::table.filter(machine::id.eq_any(raws(ids)));
+        let rows = self.load(query.order(machine::id).select(MACHINE)).await?;
+        self.with_states(rows, None).await
+    }
+}
+
+impl<M: Access> Read<MachineBy, MachineId> for PgRows<M> {
+    async fn read(&mut self, by: MachineBy) -> Out<Option<MachineId>> {
+        let all = machine::table.select(machine::id).into_boxed();
+        let query = match by {
+            MachineBy::Key(IdentityKey::SmbiosUuid(uuid)) => {
+                all.filter(machine::smbios_uuid.eq(uuid.raw()))
+            }
+            MachineBy::Key(IdentityKey::TalosNodeId(node)) => {
+                all.filter(machine::talos_node_id.eq(node.raw()))
+            }
+            MachineBy::Name(cluster, name) => all
+                .filter(machine::cluster_id.eq(cluster.raw()))
+                .filter(machine::name.eq(name.raw()))
+                .filter(machine::scope_state.ne("retired")),
+        };
+        self.row(query).await
+    }
+}
+
+impl<M: Access> List<MachineFilter, MachineId, MachineRow> for PgRows<M> {
+    async fn list(
+        &mut self,
+        filter: &MachineFilter,
+        page: &Page<MachineId>,
+    ) -> Out<Paged<MachineRow>> {
+        let mut query = machine::table.select(MACHINE).into_boxed();
+        narrow!(
+            query,
+            machine {
+                cluster_id: filter.cluster,
+                name: filter.name
+            }
+        );
+        let query = begin(query, page, "machine", "created_at");
+        let rows = self.load(query.limit(i64::from(page.limit) + 1)).await?;
+        let rows = self.with_states(rows, None).await?;
+        Ok(Paged::from_overfetched(rows, page.limit))
+    }
+}
+
+impl<M: Access> Read<LastEndpointChange, TimelineRevision> for PgRows<M> {
+    async fn read(&mut self, of: LastEndpointChange) -> Out<Option<TimelineRevision>> {
+        use machine_endpoint_change::dsl;
+        let own = dsl::machine_endpoint_change.filter(dsl::machine_id.eq(of.0.raw()));
+        let last = own.order(dsl::revision.desc()).limit(1);
+        self.row(last.select(dsl::revision)).await
     }
 }
 
 impl<M: Access> InventoryReads for PgRows<M> {
-    async fn cluster(&mut self, id: ClusterId) -> Out<Option<ClusterRow>> {
-        let found: Option<Cluster> = self
-            .optional(
-                cluster::table
-                    .find(id.to_string())
-                    .select(Cluster::as_select()),
-            )
-            .await?;
-        found.map(Cluster::row).transpose()
-    }
-
-    async fn cluster_by_talos_id(&mut self, talos: &TalosClusterId) -> Out<Option<ClusterId>> {
-        let found: Option<String> = self
-            .optional(
-                cluster::table
-                    .filter(cluster::talos_cluster_id.eq(talos.as_str()))
-                    .select(cluster::id),
-            )
-            .await?;
-        opt_id(found.as_deref())
-    }
-
     async fn imported_into(&mut self, cluster: ClusterId) -> Out<bool> {
         let imports = operation::table
             .filter(operation::cluster_id.eq(cluster.to_string()))
@@ -125,191 +208,87 @@ impl<M: Access> InventoryReads for PgRows<M> {
         self.one(diesel::select(diesel::dsl::exists(imports))).await
     }
 
-    async fn clusters(&mut self, page: &Page<ClusterId>) -> Out<Paged<ClusterRow>> {
-        let query = cluster::table.select(Cluster::as_select()).into_boxed();
-        let query = begin(query, page, "cluster", "created_at");
-        let rows = self.load(query.limit(i64::from(page.limit) + 1)).await?;
-        let rows = rows
-            .into_iter()
-            .map(Cluster::row)
-            .collect::<Out<Vec<_>>>()?;
-        Ok(Paged::from_overfetched(rows, page.limit))
-    }
-
-    async fn machine(&mut self, id: MachineId) -> Out<Option<MachineRow>> {
-        let rows: Vec<Machine> = self
-            .load(
-                machine::table
-                    .find(id.to_string())
-                    .select(Machine::as_select()),
-            )
-            .await?;
-        Ok(self.with_states(rows).await?.pop())
-    }
-
-    async fn machines_of(&mut self, ids: &[MachineId]) -> Out<Vec<MachineRow>> {
-        let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
-        let query = machine::table.filter(machine::id.eq_any(ids));
-        let rows = self.load(query.select(Machine::as_select())).await?;
-        self.with_states(rows).await
-    }
-
-    async fn machine_by_key(&mut self, key: &IdentityKey) -> Out<Option<MachineId>> {
-        let query = machine::table.select(machine::id).into_boxed();
-        let query = match key {
-            IdentityKey::SmbiosUuid(uuid) => query.filter(machine::smbios_uuid.eq(uuid.as_str())),
-            IdentityKey::TalosNodeId(node) => {
-                query.filter(machine::talos_node_id.eq(node.as_str()))
-            }
-        };
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
-    }
-
-    async fn machine_by_name(
-        &mut self,
-        of: ClusterId,
-        name: &MachineName,
-    ) -> Out<Option<MachineId>> {
-        let query = machine::table
-            .filter(machine::cluster_id.eq(of.to_string()))
-            .filter(machine::name.eq(name.as_str()))
-            .filter(machine::scope_state.ne("retired"))
-            .select(machine::id);
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
-    }
-
-    async fn machines(
-        &mut self,
-        of: Option<ClusterId>,
-        named: Option<&MachineName>,
-        page: &Page<MachineId>,
-    ) -> Out<Paged<MachineRow>> {
-        let mut query = machine::table.select(Machine::as_select()).into_boxed();
-        if let Some(of) = of {
-            query = query.filter(machine::cluster_id.eq(of.to_string()));
-        }
-        if let Some(name) = named {
-            query = query.filter(machine::name.eq(name.as_str()));
-        }
-        let query = begin(query, page, "machine", "created_at");
-        let rows = self.load(query.limit(i64::from(page.limit) + 1)).await?;
-        let rows = self.with_states(rows).await?;
-        Ok(Paged::from_overfetched(rows, page.limit))
-    }
-
     async fn scopes(&mut self) -> Out<Vec<(MachineId, ScopeState)>> {
-        let query = machine::table
-            .select((machine::id, machine::scope_state, machine::scope_epoch))
-            .order(machine::id);
-        let rows: Vec<(String, String, Option<String>)> = self.load(query).await?;
-        rows.into_iter()
-            .map(|(machine, state, epoch)| {
-                let epoch = opt_id(epoch.as_deref())?;
-                let state = ScopeState::from_row(&state, epoch).ok_or_else(fault)?;
-                Ok((id(&machine)?, state))
-            })
-            .collect()
+        let columns = (machine::id, (machine::scope_state, machine::scope_epoch));
+        self.rows(machine::table.order(machine::id).select(columns))
+            .await
     }
 }
 
-impl InventoryWrites for PgTx {
-    async fn insert_cluster(&mut self, new: &NewCluster, at: DbTime) -> Out<()> {
-        use cluster::dsl;
-        self.execute(diesel::insert_into(dsl::cluster).values((
-            dsl::id.eq(new.id.to_string()),
-            dsl::name.eq(&new.name),
-            dsl::endpoint.eq(&new.endpoint),
-            dsl::talos_cluster_id.eq(new.talos_cluster.as_str()),
-            dsl::contract.eq(&new.contract),
-            dsl::created_by.eq(new.by.principal.to_string()),
-            dsl::created_role.eq(new.by.role.as_str()),
-            dsl::epoch.eq(new.epoch.to_string()),
-            dsl::created_at.eq(Stamp(at)),
-        )))
-        .await?;
-        Ok(())
+impl InsertWith<NewCluster, DbTime> for PgTx {
+    async fn insert_with(&mut self, new: &NewCluster, at: &DbTime) -> Out<()> {
+        insert!(self, cluster {
+            [ClusterRow]: new.row(*at),
+            created_role: new.by.role,
+            epoch: new.epoch,
+        })
     }
+}
 
-    async fn replace_talos_cluster(
-        &mut self,
-        cluster: ClusterId,
-        next: &TalosClusterId,
-    ) -> Out<()> {
-        self.execute(
-            diesel::update(cluster::table.find(cluster.to_string())).set((
-                cluster::talos_cluster_id.eq(next.as_str()),
-                cluster::revision.eq(cluster::revision + 1),
-            )),
-        )
-        .await?;
-        Ok(())
+impl Set<ClusterId, TalosClusterId> for PgTx {
+    async fn set(&mut self, of: ClusterId, next: TalosClusterId) -> Out<()> {
+        revise!(self, cluster[of] { talos_cluster_id: next }).map(drop)
     }
+}
 
-    async fn insert_machine(&mut self, new: &NewMachine, at: DbTime) -> Out<()> {
-        use machine::dsl;
-        let (uuid, node) = match &new.key {
-            IdentityKey::SmbiosUuid(uuid) => (Some(uuid.as_str()), None),
-            IdentityKey::TalosNodeId(node) => (None, Some(node.as_str())),
-        };
-        let state = new.scope.as_str();
-        let scope_epoch = (state != "normal").then(|| new.epoch.to_string());
-        self.execute(diesel::insert_into(dsl::machine).values((
-            dsl::id.eq(new.id.to_string()),
-            dsl::cluster_id.eq(new.cluster.to_string()),
-            dsl::name.eq(new.name.as_ref().map(MachineName::as_str)),
-            dsl::smbios_uuid.eq(uuid),
-            dsl::talos_node_id.eq(node),
-            dsl::serial.eq(&new.serial),
-            dsl::talos_endpoint.eq(new.endpoint.to_string()),
-            dsl::platform.eq(new.platform.as_str()),
-            dsl::scope_state.eq(state),
-            dsl::scope_epoch.eq(scope_epoch),
-            dsl::created_by.eq(new.by.principal.to_string()),
-            dsl::created_role.eq(new.by.role.as_str()),
-            dsl::epoch.eq(new.epoch.to_string()),
-            dsl::created_at.eq(Stamp(at)),
-        )))
-        .await?;
-        self.execute(
-            diesel::insert_into(machine_state::table)
-                .values(machine_state::machine_id.eq(new.id.to_string()))
-                .on_conflict_do_nothing(),
-        )
-        .await?;
-        Ok(())
+impl InsertWith<NewMachine, DbTime> for PgTx {
+    async fn insert_with(&mut self, new: &NewMachine, at: &DbTime) -> Out<()> {
+        insert!(self, machine {
+            id: new.id,
+            cluster_id: new.cluster,
+            name: new.name,
+            (smbios_uuid, talos_node_id): new.key,
+            serial: new.serial,
+            talos_endpoint: new.endpoint,
+            platform: new.platform,
+            (scope_state, scope_epoch): ScopeIn(new.scope, new.epoch),
+            (created_by, created_role): Signed::from(new.by),
+            epoch: new.epoch,
+            created_at: at,
+        })?;
+        let state = diesel::insert_into(machine_state::table)
+            .values(machine_state::machine_id.eq(new.id.raw()));
+        self.execute(state.on_conflict_do_nothing()).await.map(drop)
     }
+}
 
-    async fn name_machine(&mut self, of: MachineId, name: &MachineName) -> Out<()> {
-        let update = diesel::update(machine::table.find(of.to_string())).set((
-            machine::name.eq(name.as_str()),
-            machine::revision.eq(machine::revision + 1),
+impl Set<MachineId, MachineName> for PgTx {
+    async fn set(&mut self, of: MachineId, name: MachineName) -> Out<()> {
+        revise!(self, machine[of] { name: name }).map(drop)
+    }
+}
+
+impl Insert<EndpointChange> for PgTx {
+    async fn insert(&mut self, new: &EndpointChange) -> Out<()> {
+        revise!(self, machine[new.machine] { talos_endpoint: new.next })?;
+        fact!(self, new, machine_endpoint_change {
+            (machine_id, revision): (new.machine, new.revision),
+            previous: new.previous,
+            current: new.next,
+        })
+    }
+}
+
+impl Set<MachineId, AppliedRow> for PgTx {
+    async fn set(&mut self, of: MachineId, applied: AppliedRow) -> Out<()> {
+        one(revise!(self, machine_state[of] {
+            (applied_release, applied_digest, applied_source, applied_operation, baseline_revision):
+                applied,
+        })?)
+    }
+}
+
+impl Set<BTreeSet<MachineId>, Desired> for PgTx {
+    async fn set(&mut self, machines: BTreeSet<MachineId>, Desired(of): Desired) -> Out<()> {
+        let ids: Vec<String> = machines.iter().map(ToString::to_string).collect();
+        let rows = machine_state::table.filter(machine_state::machine_id.eq_any(ids));
+        let update = diesel::update(rows).set((
+            machine_state::desired_release.eq(of.to_string()),
+            machine_state::revision.eq(machine_state::revision + 1),
         ));
-        self.execute(update).await.map(drop)
-    }
-
-    async fn change_endpoint(&mut self, change: &EndpointChange) -> Out<()> {
-        self.execute(
-            diesel::update(machine::table.find(change.machine.to_string())).set((
-                machine::talos_endpoint.eq(change.next.to_string()),
-                machine::revision.eq(machine::revision + 1),
-            )),
-        )
-        .await?;
-        use machine_endpoint_change::dsl;
-        self.execute(diesel::insert_into(dsl::machine_endpoint_change).values((
-            dsl::machine_id.eq(change.machine.to_string()),
-            dsl::revision.eq(change.revision.0),
-            dsl::previous.eq(change.previous.to_string()),
-            dsl::current.eq(change.next.to_string()),
-            dsl::principal_id.eq(change.by.principal.to_string()),
-            dsl::role.eq(change.by.role.as_str()),
-            dsl::epoch.eq(change.epoch.to_string()),
-            dsl::act_id.eq(change.act.to_string()),
-            dsl::at.eq(Stamp(change.at)),
-        )))
-        .await?;
-        Ok(())
+        match self.execute(update).await? == machines.len() {
+            true => Ok(()),
+            false => Err(fault()),
+        }
     }
 }

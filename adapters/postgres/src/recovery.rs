@@ -1,130 +1,118 @@
 //! Recovery mode, scopes in it, and what the orphan report reads.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use bronzeward_core::principal::Signed;
 use bronzeward_core::problem::Member;
-use bronzeward_core::recovery::scope::{Missing, ScopeState};
+use bronzeward_core::recovery::scope::Missing;
 use bronzeward_core::recovery::{EntryRequest, RestoredBackup};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
-    Decided, MarkRow, NewDecommission, NewScopeAccounting, NewScopeMark, NewScopeRelease, Reading,
-    RecoveryEntry, RecoveryExit, RecoveryReads, RecoveryWrites,
+    Decided, EntryInto, ExitFrom, Insert, LastMark, MarkRow, NewDecommission, NewScopeAccounting,
+    NewScopeMark, NewScopeRelease, Read, Reading, RecoveryEntry, RecoveryExit, RecoveryReads,
+    ScopeAccountingOf, ScopeIn, Set,
 };
-use bronzeward_engine::rows::ClaimRow;
 use bronzeward_machineconfig::secret::generation::GenerationPath;
-use bronzeward_words::id::{EpochId, IngestionId, MachineId, OperationId};
+use bronzeward_words::id::{ActId, MachineId, ObservationId};
 use bronzeward_words::{BackupFamily, Purpose};
 use diesel::prelude::*;
 
-use crate::convert::{Out, fault, id, json, member, opt_id, signed};
-use crate::ingestion::LIVE;
-use crate::locks::texts;
-use crate::operation::one;
+use crate::convert::{Out, fault, one};
 use crate::plan::HOLDING;
-use crate::records::Claim;
 use crate::schema::{
-    decommission, installation_state, machine, observation, observation_start, operation,
-    recovery_epoch, recovery_exit, reference_row, restored_backup, scope_accounting, scope_mark,
-    scope_release, staging_claim, timeline_event,
+    installation_state, observation, observation_start, operation, recovery_epoch, recovery_exit,
+    reference_row, restored_backup, scope_accounting, scope_mark, timeline_event,
 };
 use crate::store::{Access, PgRows, PgTx};
+use crate::stored::raw::{Encode, raws};
+use crate::stored::spelling::{parts, spelled, texts};
+use crate::stored::{Assigned, Stored, fact, insert, loaded, revise, stored, values};
 use crate::time::Stamp;
 
-impl<M: Access> RecoveryReads for PgRows<M> {
-    async fn unended_claims(&mut self) -> Out<Vec<IngestionId>> {
-        let query = staging_claim::table
-            .filter(staging_claim::state.eq_any(LIVE))
-            .order(staging_claim::id)
-            .select(staging_claim::id);
-        let found: Vec<String> = self.load(query).await?;
-        found.iter().map(|claim| id(claim)).collect()
-    }
+texts!(BackupFamily);
 
-    async fn unended_jobs(&mut self) -> Out<Vec<OperationId>> {
-        let query = operation::table
-            .filter(operation::kind.eq_any(["publish", "ingest"]))
-            .filter(operation::state.eq_any(["queued", "running"]))
-            .order(operation::id)
-            .select(operation::id);
-        let found: Vec<String> = self.load(query).await?;
-        found.iter().map(|job| id(job)).collect()
-    }
+spelled! {
+    Vec<Missing> as Member, |it| Member::List(it.iter().map(Missing::member).collect()), |list| {
+        let Member::List(missing) = list else { return Err(fault()) };
+        missing.iter().map(Missing::from_member).collect()
+    };
+}
 
-    async fn recovery_entry(&mut self, epoch: EpochId) -> Out<Option<RecoveryEntry>> {
+parts!(Reading {
+    observation: ObservationId,
+    started_at: DbTime,
+    at: DbTime
+});
+
+stored!(RestoredBackup in restored_backup { family, backup, taken_at });
+stored!(Decided in recovery_exit { by: (principal_id, role), epoch, act: act_id, at });
+stored!(RecoveryExit in recovery_exit { facts, decided: [Decided] });
+loaded!(MarkRow in scope_mark { revision, epoch, desired: desired_release, missing });
+
+impl<M: Access> Read<EntryInto, RecoveryEntry> for PgRows<M> {
+    async fn read(&mut self, EntryInto(epoch): EntryInto) -> Out<Option<RecoveryEntry>> {
         use recovery_epoch::dsl;
+        let (by, asked) = (
+            (dsl::principal_id, dsl::role),
+            (dsl::reason, dsl::stopped_at, dsl::act_id),
+        );
         let query = dsl::recovery_epoch
-            .find(epoch.to_string())
+            .find(epoch.raw())
             .filter(dsl::origin.eq("entry"))
-            .select((
-                dsl::reason.assume_not_null(),
-                dsl::stopped_at.assume_not_null(),
-                dsl::principal_id.assume_not_null(),
-                dsl::role.assume_not_null(),
-                dsl::act_id.assume_not_null(),
-                dsl::entered_at,
-            ));
-        let found: Option<(String, Stamp, String, String, String, Stamp)> =
-            self.optional(query).await?;
-        let Some((reason, stopped_at, principal, role, act, at)) = found else {
+            .select((by, asked, dsl::entered_at));
+        type Asked = Option<(String, DbTime, ActId)>;
+        let found: Option<(Option<Signed>, Asked, DbTime)> = self.row(query).await?;
+        let Some((by, asked, at)) = found else {
             return Ok(None);
         };
+        let (by, (reason, stopped_at, act)) = by.zip(asked).ok_or_else(fault)?;
         let query = restored_backup::table
-            .filter(restored_backup::epoch.eq(epoch.to_string()))
-            .order(restored_backup::family)
-            .select((
-                restored_backup::family,
-                restored_backup::backup,
-                restored_backup::taken_at,
-            ));
-        let rows: Vec<(String, String, Stamp)> = self.load(query).await?;
-        let restored = rows.into_iter().map(|(family, backup, taken_at)| {
-            Ok(RestoredBackup {
-                family: BackupFamily::parse(&family).ok_or_else(fault)?,
-                backup,
-                taken_at: taken_at.0,
-            })
-        });
+            .filter(restored_backup::epoch.eq(epoch.raw()))
+            .order(restored_backup::family);
         let request = EntryRequest {
-            restored: restored.collect::<Out<_>>()?,
-            stopped_at: stopped_at.0,
+            restored: self.rows(query.select(RestoredBackup::COLUMNS)).await?,
+            stopped_at,
             reason,
         };
-        let decided = Decided {
-            by: signed(&principal, &role)?,
-            epoch,
-            act: id(&act)?,
-            at: at.0,
-        };
+        let decided = Decided { by, epoch, act, at };
         Ok(Some(RecoveryEntry { request, decided }))
     }
+}
 
-    async fn recovery_exit(&mut self, epoch: EpochId) -> Out<Option<RecoveryExit>> {
-        use recovery_exit::dsl;
-        let query = dsl::recovery_exit.find(epoch.to_string()).select((
-            dsl::principal_id,
-            dsl::role,
-            dsl::facts,
-            dsl::act_id,
-            dsl::at,
-        ));
-        let found: Option<(String, String, serde_json::Value, String, Stamp)> =
-            self.optional(query).await?;
-        let Some((principal, role, facts, act, at)) = found else {
-            return Ok(None);
-        };
-        Ok(Some(RecoveryExit {
-            facts: serde_json::from_value(facts).map_err(|_| fault())?,
-            decided: Decided {
-                by: signed(&principal, &role)?,
-                epoch,
-                act: id(&act)?,
-                at: at.0,
-            },
-        }))
+impl<M: Access> Read<ExitFrom, RecoveryExit> for PgRows<M> {
+    async fn read(&mut self, epoch: ExitFrom) -> Out<Option<RecoveryExit>> {
+        let row = recovery_exit::table.find(epoch.0.raw());
+        self.row(row.select(RecoveryExit::COLUMNS)).await
     }
+}
 
+impl<M: Access> Read<ScopeAccountingOf, TimelineRevision> for PgRows<M> {
+    async fn read(
+        &mut self,
+        ScopeAccountingOf(of, epoch): ScopeAccountingOf,
+    ) -> Out<Option<TimelineRevision>> {
+        use scope_accounting::dsl;
+        let query = dsl::scope_accounting
+            .filter(dsl::machine_id.eq(of.to_string()))
+            .filter(dsl::epoch.eq(epoch.to_string()))
+            .order(dsl::revision.desc())
+            .limit(1)
+            .select(dsl::revision);
+        self.row(query).await
+    }
+}
+
+impl<M: Access> Read<LastMark, MarkRow> for PgRows<M> {
+    async fn read(&mut self, of: LastMark) -> Out<Option<MarkRow>> {
+        let own = scope_mark::table.filter(scope_mark::machine_id.eq(of.0.raw()));
+        let last = own.order(scope_mark::revision.desc()).limit(1);
+        self.row(last.select(MarkRow::COLUMNS)).await
+    }
+}
+
+impl<M: Access> RecoveryReads for PgRows<M> {
     async fn readings_after(
         &mut self,
         of: MachineId,
@@ -147,61 +135,7 @@ impl<M: Access> RecoveryReads for PgRows<M> {
         };
         let first = readings().order(observation_start::started_at.asc());
         let last = readings().order(observation_start::started_at.desc());
-        let reading = |(observation, started_at, at): (String, Stamp, Stamp)| {
-            Ok(Reading {
-                observation: id(&observation)?,
-                started_at: started_at.0,
-                at: at.0,
-            })
-        };
-        let first = self.optional(first).await?.map(reading).transpose()?;
-        let last = self.optional(last).await?.map(reading).transpose()?;
-        Ok(first.zip(last))
-    }
-
-    async fn scope_accounted(
-        &mut self,
-        of: MachineId,
-        epoch: EpochId,
-    ) -> Out<Option<TimelineRevision>> {
-        use scope_accounting::dsl;
-        let query = dsl::scope_accounting
-            .filter(dsl::machine_id.eq(of.to_string()))
-            .filter(dsl::epoch.eq(epoch.to_string()))
-            .order(dsl::revision.desc())
-            .limit(1)
-            .select(dsl::revision);
-        let found: Option<i64> = self.optional(query).await?;
-        Ok(found.map(TimelineRevision))
-    }
-
-    async fn latest_mark(&mut self, of: MachineId) -> Out<Option<MarkRow>> {
-        use scope_mark::dsl;
-        let query = dsl::scope_mark
-            .filter(dsl::machine_id.eq(of.to_string()))
-            .order(dsl::revision.desc())
-            .limit(1)
-            .select((
-                dsl::revision,
-                dsl::epoch,
-                dsl::desired_release,
-                dsl::missing,
-            ));
-        let found: Option<(i64, String, Option<String>, serde_json::Value)> =
-            self.optional(query).await?;
-        let Some((revision, epoch, desired, missing)) = found else {
-            return Ok(None);
-        };
-        let Member::List(missing) = member(&missing)? else {
-            return Err(fault());
-        };
-        let missing = missing.iter().map(Missing::from_member);
-        Ok(Some(MarkRow {
-            revision: TimelineRevision(revision),
-            epoch: id(&epoch)?,
-            desired: opt_id(desired.as_deref())?,
-            missing: missing.collect::<Option<_>>().ok_or_else(fault)?,
-        }))
+        Ok(self.row(first).await?.zip(self.row(last).await?))
     }
 
     async fn operation_moved_after(
@@ -224,171 +158,95 @@ impl<M: Access> RecoveryReads for PgRows<M> {
         paths: &BTreeSet<GenerationPath>,
     ) -> Out<BTreeSet<GenerationPath>> {
         let query = reference_row::table
-            .filter(reference_row::generation_path.eq_any(texts(paths)))
+            .filter(reference_row::generation_path.eq_any(raws(paths)))
             .select(reference_row::generation_path)
             .distinct();
-        let found: Vec<String> = self.load(query).await?;
-        found
-            .iter()
-            .map(|path| GenerationPath::parse(path).ok_or_else(fault))
-            .collect()
-    }
-
-    async fn claim_rows(&mut self, claims: &BTreeSet<IngestionId>) -> Out<Vec<ClaimRow>> {
-        let query = staging_claim::table
-            .filter(staging_claim::id.eq_any(texts(claims)))
-            .order(staging_claim::id)
-            .select(Claim::as_select());
-        let found: Vec<Claim> = self.load(query).await?;
-        found.into_iter().map(ClaimRow::try_from).collect()
+        Ok(self.rows(query).await?.into_iter().collect())
     }
 }
 
-fn stated(facts: &BTreeMap<String, String>) -> serde_json::Value {
-    serde_json::Value::Object(
-        facts
-            .iter()
-            .map(|(name, text)| (name.clone(), text.clone().into()))
-            .collect(),
-    )
-}
-
-impl RecoveryWrites for PgTx {
-    async fn enter_recovery(&mut self, entry: &EntryRequest, decided: &Decided) -> Out<()> {
-        use recovery_epoch::dsl;
-        let epoch = decided.epoch.to_string();
-        let minted = diesel::insert_into(dsl::recovery_epoch).values((
-            dsl::id.eq(&epoch),
-            dsl::origin.eq("entry"),
-            dsl::entered_at.eq(Stamp(decided.at)),
-            dsl::principal_id.eq(decided.by.principal.to_string()),
-            dsl::role.eq(decided.by.role.as_str()),
-            dsl::reason.eq(&entry.reason),
-            dsl::stopped_at.eq(Stamp(entry.stopped_at)),
-            dsl::act_id.eq(decided.act.to_string()),
-        ));
-        self.execute(minted).await?;
-        for restored in &entry.restored {
-            let backup = diesel::insert_into(restored_backup::table).values((
-                restored_backup::epoch.eq(&epoch),
-                restored_backup::family.eq(restored.family.as_str()),
-                restored_backup::backup.eq(&restored.backup),
-                restored_backup::taken_at.eq(Stamp(restored.taken_at)),
-            ));
-            self.execute(backup).await?;
+impl Insert<RecoveryEntry> for PgTx {
+    async fn insert(&mut self, RecoveryEntry { request, decided }: &RecoveryEntry) -> Out<()> {
+        insert!(self, recovery_epoch {
+            id: decided.epoch,
+            origin: "entry",
+            entered_at: decided.at,
+            (principal_id, role): decided.by,
+            reason: request.reason,
+            stopped_at: request.stopped_at,
+            act_id: decided.act,
+        })?;
+        for backup in &request.restored {
+            insert!(self, restored_backup { epoch: decided.epoch, [RestoredBackup]: *backup })?;
         }
-        let current = diesel::update(installation_state::table).set((
-            installation_state::current_epoch.eq(&epoch),
-            installation_state::recovery_mode.eq(true),
-        ));
+        let entered = values!(installation_state {
+            current_epoch: decided.epoch,
+            recovery_mode: true
+        });
+        let current = diesel::update(installation_state::table).set(entered);
         one(self.execute(current).await?)
     }
+}
 
-    async fn exit_recovery(
-        &mut self,
-        facts: &BTreeMap<String, String>,
-        decided: &Decided,
-    ) -> Out<()> {
-        use recovery_exit::dsl;
-        let exit = diesel::insert_into(dsl::recovery_exit).values((
-            dsl::epoch.eq(decided.epoch.to_string()),
-            dsl::principal_id.eq(decided.by.principal.to_string()),
-            dsl::role.eq(decided.by.role.as_str()),
-            dsl::facts.eq(stated(facts)),
-            dsl::act_id.eq(decided.act.to_string()),
-            dsl::at.eq(Stamp(decided.at)),
-        ));
-        self.execute(exit).await?;
+impl Insert<RecoveryExit> for PgTx {
+    async fn insert(&mut self, new: &RecoveryExit) -> Out<()> {
+        insert!(self, recovery_exit, new.assigned())?;
         let current = diesel::update(installation_state::table)
             .set(installation_state::recovery_mode.eq(false));
         one(self.execute(current).await?)
     }
+}
 
-    async fn set_scope(&mut self, of: MachineId, to: ScopeState, epoch: EpochId) -> Out<()> {
-        let state = to.as_str();
-        let since = (to != ScopeState::Normal).then(|| epoch.to_string());
-        let update = diesel::update(machine::table.find(of.to_string())).set((
-            machine::scope_state.eq(state),
-            machine::scope_epoch.eq(since),
-            machine::revision.eq(machine::revision + 1),
-        ));
-        one(self.execute(update).await?)
+impl Set<MachineId, ScopeIn> for PgTx {
+    async fn set(&mut self, of: MachineId, scope: ScopeIn) -> Out<()> {
+        one(revise!(self, machine[of] { (scope_state, scope_epoch): scope })?)
     }
+}
 
-    async fn insert_scope_accounting(&mut self, new: &NewScopeAccounting) -> Out<()> {
-        use scope_accounting::dsl;
-        let decided = &new.decided;
-        let insert = diesel::insert_into(dsl::scope_accounting).values((
-            dsl::machine_id.eq(new.machine.to_string()),
-            dsl::revision.eq(new.revision.0),
-            dsl::start_observation.eq(new.start.to_string()),
-            dsl::end_observation.eq(new.end.to_string()),
-            dsl::facts.eq(stated(&new.facts)),
-            dsl::principal_id.eq(decided.by.principal.to_string()),
-            dsl::role.eq(decided.by.role.as_str()),
-            dsl::epoch.eq(decided.epoch.to_string()),
-            dsl::act_id.eq(decided.act.to_string()),
-            dsl::at.eq(Stamp(decided.at)),
-        ));
-        self.execute(insert).await.map(drop)
+impl Insert<NewScopeAccounting> for PgTx {
+    async fn insert(&mut self, new: &NewScopeAccounting) -> Out<()> {
+        fact!(self, new.decided, scope_accounting {
+            (machine_id, revision): (new.machine, new.revision),
+            start_observation: new.start,
+            end_observation: new.end,
+            facts: new.facts,
+        })
     }
+}
 
-    async fn insert_scope_mark(&mut self, new: &NewScopeMark) -> Out<()> {
-        use scope_mark::dsl;
-        let decided = &new.decided;
-        let missing = new.marked.missing.iter().map(Missing::member);
-        let insert = diesel::insert_into(dsl::scope_mark).values((
-            dsl::machine_id.eq(new.machine.to_string()),
-            dsl::revision.eq(new.revision.0),
-            dsl::from_state.eq(new.marked.from.as_str()),
-            dsl::to_state.eq(new.marked.to.as_str()),
-            dsl::observation_id.eq(new.observation.to_string()),
-            dsl::desired_release.eq(new.desired.map(|release| release.to_string())),
-            dsl::missing.eq(json(&Member::List(missing.collect()))),
-            dsl::facts.eq(stated(&new.facts)),
-            dsl::principal_id.eq(decided.by.principal.to_string()),
-            dsl::role.eq(decided.by.role.as_str()),
-            dsl::epoch.eq(decided.epoch.to_string()),
-            dsl::act_id.eq(decided.act.to_string()),
-            dsl::at.eq(Stamp(decided.at)),
-        ));
-        self.execute(insert).await.map(drop)
+impl Insert<NewScopeMark> for PgTx {
+    async fn insert(&mut self, new: &NewScopeMark) -> Out<()> {
+        fact!(self, new.decided, scope_mark {
+            (machine_id, revision): (new.machine, new.revision),
+            from_state: new.marked.from.as_str(),
+            to_state: new.marked.to.as_str(),
+            observation_id: new.observation,
+            desired_release: new.desired,
+            missing: new.marked.missing,
+            facts: new.facts,
+        })
     }
+}
 
-    async fn insert_scope_release(&mut self, new: &NewScopeRelease) -> Out<()> {
-        use scope_release::dsl;
-        let decided = &new.decided;
-        let insert = diesel::insert_into(dsl::scope_release).values((
-            dsl::machine_id.eq(new.machine.to_string()),
-            dsl::revision.eq(new.revision.0),
-            dsl::mark_revision.eq(new.mark.0),
-            dsl::desired_release.eq(new.desired.map(|release| release.to_string())),
-            dsl::facts.eq(stated(&new.facts)),
-            dsl::principal_id.eq(decided.by.principal.to_string()),
-            dsl::role.eq(decided.by.role.as_str()),
-            dsl::epoch.eq(decided.epoch.to_string()),
-            dsl::act_id.eq(decided.act.to_string()),
-            dsl::at.eq(Stamp(decided.at)),
-        ));
-        self.execute(insert).await.map(drop)
+impl Insert<NewScopeRelease> for PgTx {
+    async fn insert(&mut self, new: &NewScopeRelease) -> Out<()> {
+        fact!(self, new.decided, scope_release {
+            (machine_id, revision): (new.machine, new.revision),
+            mark_revision: new.mark,
+            desired_release: new.desired,
+            facts: new.facts,
+        })
     }
+}
 
-    async fn insert_decommission(&mut self, new: &NewDecommission) -> Out<()> {
-        use decommission::dsl;
-        let decided = &new.decided;
-        let insert = diesel::insert_into(dsl::decommission).values((
-            dsl::machine_id.eq(new.machine.to_string()),
-            dsl::revision.eq(new.revision.0),
-            dsl::principal_id.eq(decided.by.principal.to_string()),
-            dsl::role.eq(decided.by.role.as_str()),
-            dsl::reason.eq(&new.reason),
-            dsl::epoch.eq(decided.epoch.to_string()),
-            dsl::act_id.eq(decided.act.to_string()),
-            dsl::at.eq(Stamp(decided.at)),
-        ));
-        self.execute(insert).await?;
+impl Insert<NewDecommission> for PgTx {
+    async fn insert(&mut self, new: &NewDecommission) -> Out<()> {
+        fact!(self, new.decided, decommission {
+            (machine_id, revision): (new.machine, new.revision),
+            reason: new.reason,
+        })?;
         let holding = operation::table
-            .filter(operation::machine_id.eq(new.machine.to_string()))
+            .filter(operation::machine_id.eq(new.machine.raw()))
             .filter(operation::state.eq_any(HOLDING));
         let retired = diesel::update(holding).set(operation::retired.eq(true));
         self.execute(retired).await.map(drop)

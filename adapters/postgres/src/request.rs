@@ -4,22 +4,37 @@ use bronzeward_core::act::ActEntry;
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{IdempotencyRecord, RequestReads, RequestWrites};
+use bronzeward_engine::ports::store::{
+    ActFilter, ActRow, IdempotencyRecord, Idempotent, Insert, InsertWith, List, Page, Paged, Read,
+    RequestKey, RequestReads,
+};
+use bronzeward_words::CallerKind;
 use bronzeward_words::canonical::DigestKey;
-use bronzeward_words::id::PrincipalId;
+use bronzeward_words::id::ActId;
 use diesel::prelude::*;
 
-use crate::convert::{Out, digest, fault, id, opt_id};
+use crate::convert::{Out, fault};
+use crate::page::begin;
 use crate::schema::{act, idempotency_record, installation_state};
 use crate::store::{Access, PgRows, PgTx};
+use crate::stored::raw::Encode;
+use crate::stored::spelling::{parts, spelled, texts};
+use crate::stored::{Stored, insert, loaded, narrow, stored};
 use crate::time::Stamp;
+use crate::time::clock_timestamp;
 
-/// `transit/<key>@v<N>`.
-pub(crate) fn digest_key_text(key: &DigestKey) -> String {
-    format!("transit/{}@v{}", key.name, key.version)
+texts!(CallerKind, IdempotencyKey);
+
+spelled! {
+    DigestKey as String, |it| format!("transit/{}@v{}", it.name, it.version), |text| {
+        Some(digest_key(&text)?)
+    };
+    Vec<String> as serde_json::Value, |it| it.clone().into(), |json| {
+        serde_json::from_value(json).ok()
+    };
 }
 
-pub(crate) fn digest_key(text: &str) -> Out<DigestKey> {
+fn digest_key(text: &str) -> Out<DigestKey> {
     let (name, version) = text
         .strip_prefix("transit/")
         .and_then(|rest| rest.rsplit_once("@v"))
@@ -30,118 +45,89 @@ pub(crate) fn digest_key(text: &str) -> Out<DigestKey> {
     })
 }
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = idempotency_record)]
-struct Record {
-    fingerprint: Vec<u8>,
-    fingerprint_key: Option<String>,
-    method: String,
-    route: String,
-    request_id: String,
-    epoch: String,
-    status: i16,
-    location: Option<String>,
-    etag: Option<String>,
-    body: String,
-    operation_id: Option<String>,
-    act_id: String,
+parts!(Fingerprint { digest: [u8; 32], key: Option<DigestKey> });
+loaded!(Installation in installation_state { epoch: current_epoch, recovery_mode });
+
+stored!(IdempotencyRecord in idempotency_record {
+    fingerprint: (fingerprint, fingerprint_key),
+    method,
+    route,
+    epoch,
+    request: request_id,
+    act: act_id,
+    status,
+    location,
+    etag,
+    body,
+    operation: operation_id,
+});
+stored!(ActRow in act {
+    id,
+    principal: principal_id,
+    kind: principal_kind,
+    role,
+    action,
+    subjects,
+    request: request_id,
+    epoch,
+    at,
+});
+impl<M: Access> Read<RequestKey, IdempotencyRecord> for PgRows<M> {
+    async fn read(&mut self, RequestKey(of, key): RequestKey) -> Out<Option<IdempotencyRecord>> {
+        let row = idempotency_record::table.find((of, key).raw());
+        self.row(row.select(IdempotencyRecord::COLUMNS)).await
+    }
+}
+
+impl<M: Access> List<ActFilter, ActId, ActRow> for PgRows<M> {
+    async fn list(&mut self, filter: &ActFilter, page: &Page<ActId>) -> Out<Paged<ActRow>> {
+        let mut query = act::table.select(ActRow::COLUMNS).into_boxed();
+        narrow!(
+            query,
+            act {
+                principal_id: filter.principal,
+                action: filter.action
+            }
+        );
+        if let Some(since) = filter.since {
+            query = query.filter(act::at.ge(since.raw()));
+        }
+        // An act's number is given under the lock that orders acts, as its time is.
+        self.page(begin(query, &page.by_time(), "act", "seq"), page)
+            .await
+    }
 }
 
 impl<M: Access> RequestReads for PgRows<M> {
     async fn installation(&mut self) -> Out<Installation> {
-        let (epoch, recovery_mode): (String, bool) = self
-            .one(installation_state::table.select((
-                installation_state::current_epoch,
-                installation_state::recovery_mode,
-            )))
-            .await?;
-        Ok(Installation {
-            epoch: id(&epoch)?,
-            recovery_mode,
-        })
+        let query = installation_state::table.select(Installation::COLUMNS);
+        self.row(query).await?.ok_or_else(fault)
     }
 
-    async fn idempotency_record(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-    ) -> Out<Option<IdempotencyRecord>> {
-        let found: Option<Record> = self
-            .optional(
-                idempotency_record::table
-                    .find((principal.to_string(), key.as_str()))
-                    .select(Record::as_select()),
-            )
-            .await?;
-        let Some(row) = found else { return Ok(None) };
-        Ok(Some(IdempotencyRecord {
-            fingerprint: Fingerprint {
-                digest: digest(&row.fingerprint)?,
-                key: row.fingerprint_key.as_deref().map(digest_key).transpose()?,
-            },
-            method: row.method,
-            route: row.route,
-            epoch: id(&row.epoch)?,
-            request: id(&row.request_id)?,
-            act: id(&row.act_id)?,
-            status: u16::try_from(row.status).map_err(|_| fault())?,
-            location: row.location,
-            etag: row.etag,
-            body: row.body,
-            operation: opt_id(row.operation_id.as_deref())?,
-        }))
+    async fn clock(&mut self) -> Out<DbTime> {
+        let at: Stamp = self.one(diesel::select(clock_timestamp())).await?;
+        Ok(at.0)
+    }
+
+    async fn cursor_key(&mut self) -> Out<[u8; 32]> {
+        let query = installation_state::table.select(installation_state::cursor_key);
+        self.row(query).await?.ok_or_else(fault)
     }
 }
 
-impl RequestWrites for PgTx {
-    async fn insert_idempotency_record(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-        record: &IdempotencyRecord,
-        at: DbTime,
-    ) -> Out<()> {
-        use idempotency_record::dsl;
-        let status = i16::try_from(record.status).map_err(|_| fault())?;
-        self.execute(diesel::insert_into(dsl::idempotency_record).values((
-            dsl::principal_id.eq(principal.to_string()),
-            dsl::key.eq(key.as_str()),
-            dsl::fingerprint.eq(record.fingerprint.digest.as_slice()),
-            dsl::fingerprint_key.eq(record.fingerprint.key.as_ref().map(digest_key_text)),
-            dsl::method.eq(&record.method),
-            dsl::route.eq(&record.route),
-            dsl::request_id.eq(record.request.to_string()),
-            dsl::epoch.eq(record.epoch.to_string()),
-            dsl::status.eq(status),
-            dsl::location.eq(&record.location),
-            dsl::etag.eq(&record.etag),
-            dsl::body.eq(&record.body),
-            dsl::operation_id.eq(record.operation.map(|operation| operation.to_string())),
-            dsl::act_id.eq(record.act.to_string()),
-            dsl::at.eq(Stamp(at)),
-        )))
-        .await?;
-        Ok(())
+impl Insert<Idempotent> for PgTx {
+    async fn insert(&mut self, new: &Idempotent) -> Out<()> {
+        insert!(self, idempotency_record {
+            principal_id: new.principal,
+            key: new.key,
+            [IdempotencyRecord]: new.record,
+            at: new.at,
+        })
     }
+}
 
-    async fn insert_act(&mut self, entry: &ActEntry, at: DbTime) -> Out<()> {
-        use act::dsl;
-        let subjects = serde_json::Value::from(entry.subjects.clone());
-        // Only the operator's own tool acts without a request, and it has no role.
-        let role = entry.request.map(|_| entry.actor.role.as_str());
-        self.execute(diesel::insert_into(dsl::act).values((
-            dsl::id.eq(entry.id.to_string()),
-            dsl::principal_id.eq(entry.actor.principal.to_string()),
-            dsl::principal_kind.eq(entry.actor.kind.as_str()),
-            dsl::role.eq(role),
-            dsl::action.eq(entry.action.as_str()),
-            dsl::subjects.eq(subjects),
-            dsl::idempotency_key.eq(entry.key.as_ref().map(IdempotencyKey::as_str)),
-            dsl::request_id.eq(entry.request.map(|request| request.to_string())),
-            dsl::epoch.eq(entry.epoch.to_string()),
-            dsl::at.eq(Stamp(at)),
-        )))
-        .await?;
-        Ok(())
+impl InsertWith<ActEntry, DbTime> for PgTx {
+    async fn insert_with(&mut self, new: &ActEntry, at: &DbTime) -> Out<()> {
+        insert!(self, act { [ActRow]: ActRow::of(new, *at), idempotency_key: new.key })
     }
 }

@@ -3,23 +3,37 @@
 use std::collections::BTreeMap;
 
 use bronzeward_core::plan::waiting::Unseen;
-use bronzeward_core::revision::TimelineRevision;
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{DriftRecord, FreezeRecord, Seen, Standing, StandingReads};
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::MachineId;
+use bronzeward_words::id::{MachineId, ObservationId, ReleaseId};
 use diesel::prelude::*;
 use diesel::sql_types::{Array, Bool, Text, Timestamptz};
 
-use crate::convert::{Out, digest, id, opt_id, signed};
+use crate::convert::{Out, id};
 use crate::schema::{
     drift_record, machine, machine_state, observation, observation_start, release_machine,
     scope_freeze,
 };
 use crate::store::{Access, PgRows};
+use crate::stored::spelling::parts;
+use crate::stored::{Stored, loaded};
 use crate::time::Stamp;
 
-type Drift = (String, i64, String, String, Option<String>, Stamp);
-type Freeze = (String, String, String, String, Stamp, Option<String>);
+parts!(Seen {
+    observation: ObservationId,
+    digest: ConfigDigest,
+    at: DbTime
+});
+
+loaded!(DriftRecord in drift_record {
+    opened: opened_revision,
+    observation: observation_id,
+    last_observation: last_observation_id,
+    late_landing,
+    at: opened_at,
+});
+loaded!(FreezeRecord in scope_freeze { act: act_id, by: (principal_id, role), at, reason });
 
 /// Each machine's latest reading, by the index over beginnings, if it read no identity or was to
 /// read a configuration and did not.
@@ -64,11 +78,10 @@ impl<M: Access> StandingReads for PgRows<M> {
                 release_machine::release_id,
                 release_machine::configuration_digest,
             ));
-        let artifacts: Vec<(String, String, Vec<u8>)> = self.load(query).await?;
-        for (machine, release, bytes) in artifacts {
-            let artifact = ConfigDigest::from_bytes(digest(&bytes)?);
-            let standing = found.entry(id(&machine)?).or_default();
-            standing.artifacts.insert(id(&release)?, artifact);
+        let artifacts: Vec<(MachineId, ReleaseId, ConfigDigest)> = self.rows(query).await?;
+        for (machine, release, artifact) in artifacts {
+            let standing = found.entry(machine).or_default();
+            standing.artifacts.insert(release, artifact);
         }
 
         let query = observation_start::table
@@ -82,39 +95,22 @@ impl<M: Access> StandingReads for PgRows<M> {
             ))
             .select((
                 observation_start::machine_id,
-                observation::id,
-                observation::configuration_digest.assume_not_null(),
-                observation::recorded_at,
+                (
+                    observation::id,
+                    observation::configuration_digest.assume_not_null(),
+                    observation::recorded_at,
+                ),
             ));
-        let seen: Vec<(String, String, Vec<u8>, Stamp)> = self.load(query).await?;
-        for (machine, observation, bytes, at) in seen {
-            found.entry(id(&machine)?).or_default().observed = Some(Seen {
-                observation: id(&observation)?,
-                digest: ConfigDigest::from_bytes(digest(&bytes)?),
-                at: at.0,
-            });
+        for (machine, seen) in self.rows::<(MachineId, Seen), _>(query).await? {
+            found.entry(machine).or_default().observed = Some(seen);
         }
 
         let query = drift_record::table
             .filter(drift_record::machine_id.eq_any(of.clone()))
             .filter(drift_record::state.eq("open"))
-            .select((
-                drift_record::machine_id,
-                drift_record::opened_revision,
-                drift_record::observation_id,
-                drift_record::last_observation_id,
-                drift_record::late_landing,
-                drift_record::opened_at,
-            ));
-        let open: Vec<Drift> = self.load(query).await?;
-        for (machine, opened, first, last, late, at) in open {
-            found.entry(id(&machine)?).or_default().drift = Some(DriftRecord {
-                opened: TimelineRevision(opened),
-                observation: id(&first)?,
-                last_observation: id(&last)?,
-                late_landing: opt_id(late.as_deref())?,
-                at: at.0,
-            });
+            .select((drift_record::machine_id, DriftRecord::COLUMNS));
+        for (machine, drift) in self.rows::<(MachineId, DriftRecord), _>(query).await? {
+            found.entry(machine).or_default().drift = Some(drift);
         }
 
         let query = scope_freeze::table
@@ -123,22 +119,9 @@ impl<M: Access> StandingReads for PgRows<M> {
             .filter(machine::frozen)
             .distinct_on(scope_freeze::machine_id)
             .order((scope_freeze::machine_id, scope_freeze::revision.desc()))
-            .select((
-                scope_freeze::machine_id,
-                scope_freeze::act_id,
-                scope_freeze::principal_id,
-                scope_freeze::role,
-                scope_freeze::at,
-                scope_freeze::reason,
-            ));
-        let frozen: Vec<Freeze> = self.load(query).await?;
-        for (machine, act, principal, role, at, reason) in frozen {
-            found.entry(id(&machine)?).or_default().freeze = Some(FreezeRecord {
-                act: id(&act)?,
-                by: signed(&principal, &role)?,
-                at: at.0,
-                reason,
-            });
+            .select((scope_freeze::machine_id, FreezeRecord::COLUMNS));
+        for (machine, freeze) in self.rows::<(MachineId, FreezeRecord), _>(query).await? {
+            found.entry(machine).or_default().freeze = Some(freeze);
         }
 
         let query = diesel::sql_query(UNSEEN).bind::<Array<Text>, _>(of);

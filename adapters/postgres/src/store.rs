@@ -3,7 +3,9 @@
 use std::marker::PhantomData;
 
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{Snapshot, Store, StoreError, StoreReads, StoreTx};
+use bronzeward_engine::ports::store::{
+    Snapshot, Store, StoreError, StoreReads, StoreTx, StoreWrites,
+};
 
 use diesel_async::AsyncPgConnection;
 use diesel_async::methods::{ExecuteDsl, LoadQuery};
@@ -120,6 +122,8 @@ impl Store for PgStore {
 }
 
 impl<M: Access> StoreReads for PgRows<M> {}
+
+impl StoreWrites for PgTx {}
 
 impl StoreTx for PgTx {
     async fn commit(self) -> Result<(), StoreError> {

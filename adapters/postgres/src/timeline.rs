@@ -3,56 +3,54 @@
 use bronzeward_core::fence::Owner;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_engine::ports::store::{
-    ControllerRow, EntryRow, NewEntry, Order, Page, Paged, TimelinePage, TimelineReads,
-    TimelineWrites,
+    ControllerRow, EntryRow, EventsOf, LastRefusal, List, NewEntry, Order, Page, Paged, Read,
+    TimelinePage, TimelineReads, TimelineWrites,
 };
-use bronzeward_words::id::{MachineId, OperationId, PlanId};
+use bronzeward_words::id::{MachineId, OperationId};
 use bronzeward_words::{EventKind, TimelineKind};
 use diesel::prelude::*;
 
-use crate::convert::{Out, fault, id, json, member, opt_id, opt_signed};
+use crate::convert::Out;
 use crate::schema::{machine, operation, timeline_event};
 use crate::store::{Access, PgRows, PgTx};
-use crate::time::Stamp;
+use crate::stored::Loaded;
+use crate::stored::raw::Decode;
+use crate::stored::spelling::texts;
+use crate::stored::{Stored, insert, stored};
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = timeline_event)]
-pub(crate) struct Entry {
-    number: i64,
-    kind: String,
-    operation_id: Option<String>,
-    plan_id: Option<String>,
-    principal_id: Option<String>,
-    role: Option<String>,
-    controller: Option<String>,
-    owner_gen: Option<i64>,
-    epoch: String,
-    act_id: Option<String>,
-    at: Stamp,
-    data: serde_json::Value,
-}
+texts!(EventKind);
 
-impl Entry {
-    pub(crate) fn row(self) -> Out<EntryRow> {
-        let controller = match self.controller {
-            Some(owner) => Some(ControllerRow {
-                owner: Owner::parse(&owner).map_err(|_| fault())?,
-                generation: self.owner_gen,
-            }),
-            None => None,
-        };
-        Ok(EntryRow {
-            number: self.number,
-            kind: EventKind::parse(&self.kind).ok_or_else(fault)?,
-            operation: opt_id(self.operation_id.as_deref())?,
-            plan: opt_id(self.plan_id.as_deref())?,
-            actor: opt_signed(self.principal_id.as_deref(), self.role.as_deref())?,
-            controller,
-            epoch: id(&self.epoch)?,
-            act: opt_id(self.act_id.as_deref())?,
-            at: self.at.0,
-            data: member(&self.data)?,
-        })
+stored!(EntryRow in timeline_event {
+    number,
+    kind,
+    operation: operation_id,
+    plan: plan_id,
+    actor: (principal_id, role),
+    epoch,
+    act: act_id,
+    at,
+    data,
+} beside (controller: Option<ControllerRow>));
+
+type Columns = (
+    <EntryRow as Stored>::Columns,
+    timeline_event::controller,
+    timeline_event::owner_gen,
+);
+
+/// An entry with its controller, which has a generation only where it owned an operation.
+pub(crate) const ENTRY: Columns = (
+    EntryRow::COLUMNS,
+    timeline_event::controller,
+    timeline_event::owner_gen,
+);
+
+impl Decode<(Loaded<EntryRow>, Option<String>, Option<i64>)> for EntryRow {
+    fn decode(
+        (own, owner, generation): (Loaded<EntryRow>, Option<String>, Option<i64>),
+    ) -> Out<Self> {
+        let owner = Option::<Owner>::decode(owner)?;
+        Self::decode((own, owner.map(|owner| ControllerRow { owner, generation })))
     }
 }
 
@@ -72,7 +70,7 @@ impl<M: Access> TimelineReads for PgRows<M> {
         .sql(")");
         let mut query = dsl::timeline_event
             .filter(dsl::machine_id.eq(of.to_string()))
-            .select((Entry::as_select(), newest))
+            .select((ENTRY, newest))
             .into_boxed();
         query = match (page.order, page.after) {
             (Order::Own | Order::Oldest, Some(after)) => query.filter(dsl::number.gt(after.0)),
@@ -83,8 +81,8 @@ impl<M: Access> TimelineReads for PgRows<M> {
             Order::Own | Order::Oldest => query.order(dsl::number.asc()),
             Order::Newest => query.order(dsl::number.desc()),
         };
-        let rows: Vec<(Entry, Option<i64>)> =
-            self.load(query.limit(i64::from(page.limit) + 1)).await?;
+        let rows: Vec<(EntryRow, Option<i64>)> =
+            self.rows(query.limit(i64::from(page.limit) + 1)).await?;
         let tail = match rows.first() {
             Some((_, tail)) => *tail,
             // An empty page of a machine that has entries still has a tail.
@@ -95,10 +93,7 @@ impl<M: Access> TimelineReads for PgRows<M> {
                 self.one(counted).await?
             }
         };
-        let items = rows
-            .into_iter()
-            .map(|(entry, _)| entry.row())
-            .collect::<Out<Vec<_>>>()?;
+        let items = rows.into_iter().map(|(entry, _)| entry).collect();
         let paged = Paged::from_overfetched(items, page.limit);
         Ok(TimelinePage {
             items: paged.items,
@@ -106,8 +101,10 @@ impl<M: Access> TimelineReads for PgRows<M> {
             tail: tail.map(TimelineRevision),
         })
     }
+}
 
-    async fn last_refusal(&mut self, machine: MachineId, plan: PlanId) -> Out<Option<EntryRow>> {
+impl<M: Access> Read<LastRefusal, EntryRow> for PgRows<M> {
+    async fn read(&mut self, LastRefusal(machine, plan): LastRefusal) -> Out<Option<EntryRow>> {
         use timeline_event::dsl;
         let query = dsl::timeline_event
             .filter(dsl::machine_id.eq(machine.to_string()))
@@ -115,33 +112,22 @@ impl<M: Access> TimelineReads for PgRows<M> {
             .filter(dsl::kind.eq(TimelineKind::Refusal.as_str()))
             .order(dsl::number.desc())
             .limit(1)
-            .select(Entry::as_select());
-        let found: Option<Entry> = self.optional(query).await?;
-        found.map(Entry::row).transpose()
+            .select(ENTRY);
+        self.row(query).await
     }
+}
 
-    async fn operation_events(
-        &mut self,
-        of: OperationId,
-        page: &Page<i64>,
-    ) -> Out<Paged<EntryRow>> {
+impl<M: Access> List<EventsOf, i64, EntryRow> for PgRows<M> {
+    async fn list(&mut self, EventsOf(of): &EventsOf, page: &Page<i64>) -> Out<Paged<EntryRow>> {
         use timeline_event::dsl;
         let mut query = dsl::timeline_event
             .filter(dsl::operation_id.eq(of.to_string()))
-            .select(Entry::as_select())
+            .select(ENTRY)
             .into_boxed();
         if let Some(after) = page.after {
             query = query.filter(dsl::number.gt(after));
         }
-        let rows: Vec<Entry> = self
-            .load(
-                query
-                    .order(dsl::number.asc())
-                    .limit(i64::from(page.limit) + 1),
-            )
-            .await?;
-        let items = rows.into_iter().map(Entry::row).collect::<Out<Vec<_>>>()?;
-        Ok(Paged::from_overfetched(items, page.limit))
+        self.page(query.order(dsl::number.asc()), page).await
     }
 }
 
@@ -152,26 +138,13 @@ impl PgTx {
         number: i64,
         entry: &NewEntry,
     ) -> Out<()> {
-        use timeline_event::dsl;
-        let controller = entry.controller.as_ref();
-        let insert = diesel::insert_into(dsl::timeline_event).values((
-            dsl::machine_id.eq(of.map(|machine| machine.to_string())),
-            dsl::operation_id.eq(entry.operation.map(|operation| operation.to_string())),
-            dsl::number.eq(number),
-            dsl::kind.eq(entry.kind.as_str()),
-            dsl::plan_id.eq(entry.plan.map(|plan| plan.to_string())),
-            dsl::principal_id.eq(entry.actor.map(|actor| actor.principal.to_string())),
-            dsl::role.eq(entry.actor.map(|actor| actor.role.as_str())),
-            dsl::controller.eq(controller.map(|controller| controller.owner.as_str().to_owned())),
-            dsl::owner_gen.eq(controller
-                .and_then(|controller| controller.generation)
-                .map(|generation| generation.0)),
-            dsl::epoch.eq(entry.epoch.to_string()),
-            dsl::act_id.eq(entry.act.map(|act| act.to_string())),
-            dsl::at.eq(Stamp(entry.at)),
-            dsl::data.eq(json(&entry.data)),
-        ));
-        self.execute(insert).await.map(drop)
+        let row = EntryRow::of(TimelineRevision(number), entry);
+        insert!(self, timeline_event {
+            machine_id: of,
+            [EntryRow]: row,
+            controller: row.controller.as_ref().map(|by| &by.owner),
+            owner_gen: row.controller.as_ref().and_then(|by| by.generation),
+        })
     }
 }
 

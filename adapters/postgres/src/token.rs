@@ -1,119 +1,103 @@
 //! Service identities and their tokens.
 
-use bronzeward_core::principal::Roles;
-use bronzeward_core::principal::token::Token;
+use std::collections::BTreeMap;
+
+use bronzeward_core::principal::token::{Token, TokenDigest};
+use bronzeward_core::principal::{Principal, Roles};
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{ListedToken, TokenReads, TokenWrites, Written};
+use bronzeward_engine::ports::store::{
+    AllTokens, Find, Guard, InsertWith, ListedToken, Read, RevokedAt, Save, TokenReads, Written,
+};
+use bronzeward_engine::rows::PrincipalRow;
 use bronzeward_words::id::{PrincipalId, TokenId};
 use diesel::prelude::*;
 
-use crate::convert::{Out, fault, id, role};
-use crate::guard::written;
+use crate::convert::{Out, fault};
+use crate::guard::{predicate, written};
 use crate::schema::{automation_token, principal};
 use crate::store::{Access, PgRows, PgTx};
-use crate::time::Stamp;
+use crate::stored::raw::{Encode, raws};
+use crate::stored::spelling::spelled;
+use crate::stored::{Stored, insert, stored};
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = automation_token)]
-struct Listed {
-    id: String,
-    principal_id: String,
-    roles: Vec<Option<String>>,
-    epoch: String,
-    issued_at: Stamp,
-    expires_at: Stamp,
-    revoked_at: Option<Stamp>,
+spelled! {
+    TokenDigest as [u8; 32], |it| *it.as_bytes(), |bytes| Some(Self::from_bytes(bytes));
 }
 
-fn roles(texts: &[Option<String>]) -> Out<Roles> {
-    texts.iter().flatten().map(|text| role(text)).collect()
+stored!(Token in automation_token {
+    id,
+    owner: principal_id,
+    digest: secret_sha256,
+    roles,
+    expires_at,
+    epoch,
+    revoked_at,
+});
+impl PgTx {
+    /// Each principal with its unrevoked token, in the order given.
+    pub(crate) async fn with_tokens(&mut self, of: Vec<Principal>) -> Out<Vec<PrincipalRow>> {
+        let ids = raws(of.iter().map(|principal| principal.id));
+        let query = automation_token::table
+            .filter(automation_token::principal_id.eq_any(ids))
+            .filter(automation_token::revoked_at.is_null())
+            .select((automation_token::principal_id, automation_token::id));
+        let tokens: Vec<(PrincipalId, TokenId)> = self.rows(query).await?;
+        let mut tokens = BTreeMap::from_iter(tokens);
+        let rows = of.into_iter().map(|principal| PrincipalRow {
+            token: tokens.remove(&principal.id),
+            principal,
+        });
+        Ok(rows.collect())
+    }
+}
+
+impl<M: Access> Read<TokenId, (Token, Principal)> for PgRows<M> {
+    async fn read(&mut self, of: TokenId) -> Out<Option<(Token, Principal)>> {
+        let query = automation_token::table
+            .inner_join(principal::table)
+            .filter(automation_token::id.eq(of.raw()))
+            .select((Token::COLUMNS, Principal::COLUMNS));
+        self.row(query).await
+    }
+}
+
+impl<M: Access> Find<AllTokens, ListedToken> for PgRows<M> {
+    async fn find(&mut self, _: &AllTokens) -> Out<Vec<ListedToken>> {
+        let issued = automation_token::issued_at;
+        let query = automation_token::table
+            .inner_join(principal::table)
+            .order((principal::name, issued.desc()))
+            .select((Token::COLUMNS, issued, Principal::COLUMNS));
+        let rows: Vec<(Token, DbTime, Principal)> = self.rows(query).await?;
+        let listed = |(token, at, owner)| ListedToken::of(token, at, owner).ok_or_else(fault);
+        rows.into_iter().map(listed).collect()
+    }
 }
 
 impl<M: Access> TokenReads for PgRows<M> {
-    async fn tokens(&mut self) -> Out<Vec<ListedToken>> {
-        let query = automation_token::table
-            .inner_join(principal::table)
-            .order((principal::name, automation_token::issued_at.desc()))
-            .select((
-                Listed::as_select(),
-                principal::name,
-                principal::responsible,
-                principal::revoked,
-            ));
-        let rows: Vec<(Listed, Option<String>, Option<String>, bool)> = self.load(query).await?;
-        rows.into_iter()
-            .map(|(token, name, responsible, identity_revoked)| {
-                Ok(ListedToken {
-                    id: id(&token.id)?,
-                    identity: id(&token.principal_id)?,
-                    name: name.ok_or_else(fault)?,
-                    responsible: id(&responsible.ok_or_else(fault)?)?,
-                    roles: roles(&token.roles)?,
-                    epoch: id(&token.epoch)?,
-                    issued_at: token.issued_at.0,
-                    expires_at: token.expires_at.0,
-                    revoked_at: token.revoked_at.map(|at| at.0),
-                    identity_revoked,
-                })
-            })
-            .collect()
-    }
-
     async fn latest_roles(&mut self, identity: PrincipalId) -> Out<Option<Roles>> {
         let query = automation_token::table
             .filter(automation_token::principal_id.eq(identity.to_string()))
             .order(automation_token::issued_at.desc())
             .limit(1)
             .select(automation_token::roles);
-        let found: Option<Vec<Option<String>>> = self.optional(query).await?;
-        found.as_deref().map(roles).transpose()
+        self.row(query).await
     }
 }
 
-impl TokenWrites for PgTx {
-    async fn insert_service(
-        &mut self,
-        new: PrincipalId,
-        name: &str,
-        responsible: PrincipalId,
-    ) -> Out<()> {
-        use principal::dsl;
-        let insert = diesel::insert_into(dsl::principal).values((
-            dsl::id.eq(new.to_string()),
-            dsl::kind.eq("service"),
-            dsl::name.eq(name.to_owned()),
-            dsl::responsible.eq(responsible.to_string()),
-        ));
-        self.execute(insert).await.map(drop)
+impl InsertWith<Token, DbTime> for PgTx {
+    async fn insert_with(&mut self, new: &Token, at: &DbTime) -> Out<()> {
+        insert!(self, automation_token { [Token]: *new, issued_at: at })
     }
+}
 
-    async fn insert_token(&mut self, token: &Token, issued_at: DbTime) -> Out<()> {
-        use automation_token::dsl;
-        let roles: Vec<Option<String>> = token
-            .roles
-            .iter()
-            .map(|role| Some(role.as_str().to_owned()))
-            .collect();
-        let insert = diesel::insert_into(dsl::automation_token).values((
-            dsl::id.eq(token.id.to_string()),
-            dsl::principal_id.eq(token.owner.to_string()),
-            dsl::secret_sha256.eq(token.digest.as_bytes().to_vec()),
-            dsl::roles.eq(roles),
-            dsl::epoch.eq(token.epoch.to_string()),
-            dsl::issued_at.eq(Stamp(issued_at)),
-            dsl::expires_at.eq(Stamp(token.expires_at)),
-        ));
-        self.execute(insert).await.map(drop)
-    }
-
-    async fn revoke_token(&mut self, of: TokenId, at: DbTime) -> Out<Written> {
-        use automation_token::dsl;
-        let update = diesel::update(
-            dsl::automation_token
-                .filter(dsl::id.eq(of.to_string()))
-                .filter(dsl::revoked_at.is_null()),
-        )
-        .set(dsl::revoked_at.eq(Stamp(at)));
+impl Save<TokenId, RevokedAt> for PgTx {
+    async fn save(&mut self, of: TokenId, guard: &Guard, at: RevokedAt) -> Out<Written> {
+        let row = automation_token::table
+            .find(of.raw())
+            .filter(automation_token::revoked_at.is_null())
+            .filter(predicate(guard)?);
+        let update = diesel::update(row).set(automation_token::revoked_at.eq(at.0.raw()));
         written(self.execute(update).await?)
     }
 }

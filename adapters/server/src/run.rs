@@ -11,7 +11,7 @@ use bronzeward_engine::dependency::Settings as Watching;
 use bronzeward_engine::ports::Entropy;
 use bronzeward_engine::ports::provider::KeyName;
 use bronzeward_engine::ports::renderer::Renderer;
-use bronzeward_engine::ports::store::{PrincipalReads, RequestReads, Snapshot, Store};
+use bronzeward_engine::ports::store::{RequestReads, Snapshot, Store};
 use bronzeward_engine::world::{Db, Process};
 use bronzeward_http::app::{App, Served, router};
 use bronzeward_http::cursor::CursorKey;

@@ -7,7 +7,7 @@ use bronzeward_words::rules::Rules;
 
 use crate::plan::applied;
 use crate::ports::Alert;
-use crate::ports::store::{StoreError, StoreTx};
+use crate::ports::store::{DriftEnd, DriftOf, ObservedAfter, StoreError, StoreTx};
 use crate::rows::MachineRow;
 use crate::timeline::Log;
 
@@ -21,11 +21,11 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
     observation: &Observation,
     held: bool,
 ) -> Result<Option<Alert>, StoreError> {
-    let open = log.rows.drift_record(machine.id).await?;
+    let open = log.rows.read(DriftOf(machine.id)).await?;
     let accounted = log.rows.accounted_operation(machine.id).await?;
     let later = log
         .rows
-        .observations_after(machine.id, observation.started.basis)
+        .find(&ObservedAfter(machine.id, observation.started.basis))
         .await?;
     let applied = applied(machine);
     let detection = detect(
@@ -67,7 +67,7 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
                 last_observation: id,
                 late_landing,
             };
-            log.rows.insert_drift(&record, log.at).await?;
+            log.rows.insert_with(&record, &log.at).await?;
             late_landing
         }
         (
@@ -83,7 +83,7 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
                 late_landing: late_landing.or(open.late_landing),
                 ..open
             };
-            log.rows.extend_drift(&record).await?;
+            log.rows.set(record.machine, record).await?;
             let entry = Data::DriftExtended {
                 drift: open.revision,
                 observation: id,
@@ -132,6 +132,14 @@ pub(crate) async fn close<T: StoreTx>(
     };
     let closed = log.append(&entry).await?;
     log.rows
-        .close_drift(open.machine, open.revision, resolution, closed, log.at)
+        .set(
+            open.machine,
+            DriftEnd {
+                opened: open.revision,
+                resolution,
+                revision: closed,
+                at: log.at,
+            },
+        )
         .await
 }

@@ -128,13 +128,6 @@ pub struct PrincipalRow {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ApprovalRow {
     pub id: ApprovalId,
-    pub plan: PlanId,
-    pub machine: MachineId,
-    pub by: Signed,
-    pub epoch: EpochId,
-    pub self_approval: Vec<String>,
-    pub unseen_overwrite: bool,
-    pub at: DbTime,
     pub revoked: bool,
 }
 

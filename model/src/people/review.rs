@@ -3,7 +3,7 @@
 use bronzeward_engine::ingestion::paused::Reviewed;
 use bronzeward_engine::ingestion::read_claim;
 use bronzeward_engine::ingestion::start::Issued;
-use bronzeward_engine::ports::store::{ClaimReads, PrincipalReads, Snapshot, Store};
+use bronzeward_engine::ports::store::{Read, RequestReads, Snapshot, Store};
 use bronzeward_machineconfig::text::path::Path;
 use bronzeward_words::Action;
 use bronzeward_words::id::IngestionId;
@@ -105,7 +105,7 @@ impl Hand {
 async fn shown(server: &Server, ingestion: IngestionId) -> Option<String> {
     let mut snapshot = server.db.store().snapshot().await.ok()?;
     let now = snapshot.clock().await;
-    let found = snapshot.claim(ingestion).await;
+    let found = snapshot.read(ingestion).await;
     snapshot.close().await;
     let (row, operation) = found.ok()??;
     let read = read_claim(&server.db.rules(), row, operation, now.ok()?).ok()?;

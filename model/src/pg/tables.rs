@@ -24,6 +24,12 @@ pub trait Row<K>: Send + Sync + Sized + 'static {
     }
 }
 
+/// A row of one table, which is found by the row's type and its key's.
+pub(crate) trait InTable<K>: Row<K> {
+    fn of(tables: &Tables) -> &Table<K, Self>;
+    fn of_mut(tables: &mut Tables) -> &mut Table<K, Self>;
+}
+
 /// Tables whose rows are locked: by a statement, or by a foreign key of another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Relation {
@@ -54,30 +60,24 @@ pub enum Relation {
     Drift,
 }
 
-impl Relation {
-    /// What a refusal names when the row that a foreign key of any table names is not there.
-    pub(super) const fn foreign_key(self) -> &'static str {
-        match self {
-            Relation::Principal => "a foreign key to principal",
-            Relation::Machine => "a foreign key to machine",
-            Relation::Draft => "a foreign key to draft",
-            Relation::Claim => "a foreign key to staging_claim",
-            Relation::Head => "a foreign key to head",
-            Relation::Operation => "a foreign key to operation",
-            Relation::Approval => "a foreign key to approval",
-            _ => "a foreign key",
-        }
-    }
-}
-
 /// Declares a family's tables: `name: Key => Row`.
 macro_rules! tables {
-    ($(#[$doc:meta])* $family:ident { $($(#[$field:meta])* $name:ident: $key:ty => $row:ty,)+ }) => {
+    ($(#[$doc:meta])* $family:ident in $place:ident { $($(#[$field:meta])* $name:ident: $key:ty => $row:ty,)+ }) => {
         $(#[$doc])*
         #[derive(Clone, Default)]
         pub struct $family {
             $($(#[$field])* pub $name: $crate::pg::Table<$key, $row>,)+
         }
+
+        $(impl $crate::pg::tables::InTable<$key> for $row {
+            fn of(tables: &$crate::pg::Tables) -> &$crate::pg::Table<$key, Self> {
+                &tables.$place.$name
+            }
+
+            fn of_mut(tables: &mut $crate::pg::Tables) -> &mut $crate::pg::Table<$key, Self> {
+                &mut tables.$place.$name
+            }
+        })+
 
         impl $family {
             /// What is committed, without the open versions.
@@ -110,7 +110,7 @@ impl Tables {
 
     /// Whether the row that a foreign key names is there. Of the relations that none names by
     /// one identifier there is nothing to say.
-    pub(super) fn stands(&self, eye: Eye, (relation, key): RowId) -> bool {
+    pub(crate) fn stands(&self, eye: Eye, (relation, key): RowId) -> bool {
         fn has<K: Ord + Clone, V>(table: &Table<K, V>, eye: Eye, key: K) -> bool {
             table.get(eye, &key).is_some()
         }

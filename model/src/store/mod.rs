@@ -1,20 +1,24 @@
 //! The store port on the simulated database, a family a file, as `adapters/postgres` has them.
 //!
-//! Each method is the statements that the adapter sends for it: one scheduling point, then locks
+//! Each call is the statements that the adapter sends for it: one scheduling point, then locks
 //! in the adapter's order, unique indexes and foreign keys as the schema has them, and the effect.
 //! What a write depends on comes in as a guard.
 
 pub mod authoring;
 pub mod execution;
 mod guard;
+mod kept;
 mod page;
+mod parent;
+mod statement;
 #[cfg(test)]
 mod testing;
-mod writes;
 
-use bronzeward_engine::ports::store::{Snapshot, StoreError, StoreReads, StoreTx};
+use bronzeward_engine::ports::store::Snapshot;
+use bronzeward_engine::ports::store::{StoreReads, StoreTx, StoreWrites};
 
 use crate::pg::session::Session;
+use crate::store::kept::Out;
 
 /// The bits of the identifier that sorts before every other: identifiers are in the order of
 /// their text, where digits stand before letters (and the last place ends in two zeros).
@@ -29,12 +33,14 @@ pub(crate) const LEAST: u128 = {
 
 impl StoreReads for Session {}
 
+impl StoreWrites for Session {}
+
 impl Snapshot for Session {
     async fn close(self) {}
 }
 
 impl StoreTx for Session {
-    async fn commit(mut self) -> Result<(), StoreError> {
+    async fn commit(mut self) -> Out<()> {
         self.send_commit().await
     }
 

@@ -9,7 +9,7 @@ use bronzeward_core::time::Span;
 use bronzeward_engine::machine::MachineInput;
 use bronzeward_engine::operation::attempt::record_attempt;
 use bronzeward_engine::operation::commitment::commit;
-use bronzeward_engine::ports::store::{LockMode, Locks as _, Store as _, StoreTx as _};
+use bronzeward_engine::ports::store::{Lock, LockMode, Store as _, StoreTx as _};
 use bronzeward_engine::release::job;
 use bronzeward_words::PlanKind;
 use bronzeward_words::id::kind;
@@ -62,8 +62,8 @@ fn lapsed_in_a_wait(stage: &mut Stage) -> Step {
     );
     let session = stage.begin(ProcessId::WORLD, async move {
         let mut session = SimStore::new(&sim, ProcessId::WORLD).begin().await?;
-        let of = [id].into();
-        session.lock_operations(&of, Some(LockMode::Update)).await?;
+        let of = std::collections::BTreeSet::from([id]);
+        session.lock_rows(&of, Some(LockMode::Update)).await?;
         Leaf::new(&sim, Wait::Until(until)).await;
         session.rollback().await;
         Ok::<(), bronzeward_engine::ports::store::StoreError>(())

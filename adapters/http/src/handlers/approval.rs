@@ -5,7 +5,7 @@ use bronzeward_api::bodies::approval::{
 };
 use bronzeward_api::routes;
 use bronzeward_core::plan::Approval;
-use bronzeward_engine::ports::store::PlanReads;
+use bronzeward_engine::ports::store::Read;
 
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
@@ -49,7 +49,7 @@ pub async fn read_approval<W: World>(
 ) -> Handled<routes::ReadApproval> {
     let id = call.at.approval;
     let (mut snapshot, _) = call.read().await?;
-    let row = snapshot.approval(id).await;
+    let row = snapshot.read(id).await;
     let row = closing(snapshot, row).await?.ok_or_else(missing)?;
     Ok(ok(&approval(&row)?))
 }

@@ -4,7 +4,9 @@ use bronzeward_api::bodies::cluster::{Cluster, ClusterStatus};
 use bronzeward_api::routes;
 use bronzeward_core::machine::TalosClusterId;
 use bronzeward_engine::machine::ClusterInput;
-use bronzeward_engine::ports::store::{ClusterRow, InventoryReads, ObservationReads, StoreError};
+use bronzeward_engine::ports::store::{
+    AllClusters, ClusterRow, List, ObservationReads, Read, StoreError,
+};
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
 
@@ -31,7 +33,7 @@ pub async fn list<W: World>(
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
-    let paged = snapshot.clusters(&page).await;
+    let paged = snapshot.list(&AllClusters, &page).await;
     let paged = closing(snapshot, paged).await?;
     let items = paged
         .items
@@ -56,7 +58,7 @@ pub async fn read<W: World>(
     let id = call.at.cluster;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
-        let row = snapshot.cluster(id).await?;
+        let row = snapshot.read(id).await?;
         Ok::<_, StoreError>((row, snapshot.access_expires(id).await?))
     };
     let found = found.await;

@@ -9,7 +9,8 @@ use bronzeward_core::dependency::Class;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::dependency::Settings;
 use bronzeward_engine::ports::store::{
-    AlertRow, DependencyReads, DependencyRow, Order, PrincipalReads,
+    AlertRow, AlertsOf, DependencyReads, DependencyRow, DependentsOf, InClasses, List, Order, Read,
+    RequestReads,
 };
 use bronzeward_engine::world::World;
 use bronzeward_words::id::DependencyId;
@@ -58,7 +59,9 @@ pub async fn list<W: World>(
     let page = call.page(&scope)?;
     let class = call.query.value("class").and_then(Class::parse);
     let found = async {
-        let paged = snapshot.dependencies(class.as_slice(), &page).await?;
+        let paged = snapshot
+            .list(&InClasses(Vec::from_iter(class)), &page)
+            .await?;
         let progress = snapshot.monitor_progress().await?;
         Ok((paged, progress.last_pass, snapshot.clock().await?))
     }
@@ -77,7 +80,7 @@ pub async fn read<W: World>(
     let id = call.at.dependency;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
-        let row = snapshot.dependency(id).await?;
+        let row = snapshot.read(id).await?;
         Ok((row, snapshot.clock().await?))
     }
     .await;
@@ -93,8 +96,11 @@ pub async fn releases<W: World>(
     let scope = call.scope(read, Order::Own);
     let page = call.page(&scope)?;
     let found = async {
-        match snapshot.dependency(id).await? {
-            Some(row) => snapshot.dependents(&row.dependency, &page).await.map(Some),
+        match snapshot.read(id).await? {
+            Some(row) => snapshot
+                .list(&DependentsOf(row.dependency.clone()), &page)
+                .await
+                .map(Some),
             None => Ok(None),
         }
     }
@@ -130,11 +136,11 @@ async fn alerts<W: World, E: Endpoint<Answer = Page<DependencyAlert>>>(
     let page = call.page(&scope)?;
     let found = async {
         if let Some(id) = of
-            && snapshot.dependency(id).await?.is_none()
+            && snapshot.read(id).await?.is_none()
         {
             return Ok(None);
         }
-        snapshot.dependency_alerts(of, &page).await.map(Some)
+        snapshot.list(&AlertsOf(of), &page).await.map(Some)
     }
     .await;
     let paged = closing(snapshot, found).await?.ok_or_else(missing)?;

@@ -5,12 +5,15 @@ use bronzeward_api::bodies::draft::{
 };
 use bronzeward_api::routes;
 use bronzeward_core::problem::Problem;
-use bronzeward_engine::ports::store::{DraftReads, EntryKind, EntryOfDraft, Paged, SourceReads};
+use bronzeward_engine::ports::store::{
+    DraftsOf, EntriesOf, EntryKind, EntryOfDraft, Find, List, Paged, Read,
+};
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::{DraftRow, DraftStateRow};
 use bronzeward_engine::world::World;
 use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{HeadId, MachineId};
+use std::collections::BTreeSet;
 
 use super::wire;
 use crate::call::{Call, closing, missing};
@@ -101,10 +104,10 @@ pub async fn list<W: World>(call: Call<'_, W, routes::ListDrafts>) -> Handled<ro
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
     let found = async {
-        let paged = snapshot.drafts(cluster, &page).await?;
+        let paged = snapshot.list(&DraftsOf(cluster), &page).await?;
         let mut items = Vec::new();
         for row in paged.items {
-            let entries = snapshot.draft_entries(row.id).await?;
+            let entries = snapshot.find(&EntriesOf(row.id)).await?;
             items.push((row, entries));
         }
         Ok((items, paged.more))
@@ -123,13 +126,13 @@ pub async fn read<W: World>(call: Call<'_, W, routes::ReadDraft>) -> Handled<rou
     let id = call.at.draft;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
-        let row = snapshot.draft(id).await?;
-        let entries = snapshot.draft_entries(id).await?;
+        let row = snapshot.read(id).await?;
+        let entries = snapshot.find(&EntriesOf(id)).await?;
         let proposed = entries.iter().filter_map(|entry| match entry.revision {
             Some(RevisionId::Fragment(revision)) => Some(revision),
             _ => None,
         });
-        let fragments = snapshot.fragment_revisions(&proposed.collect()).await?;
+        let fragments = snapshot.find(&proposed.collect::<BTreeSet<_>>()).await?;
         Ok(row.map(|row| (row, entries, fragments)))
     }
     .await;

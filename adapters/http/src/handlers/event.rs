@@ -12,7 +12,7 @@ use bronzeward_api::routes;
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    EntryRow, JobReads, Order, Page, PrincipalReads, RequestReads, Store, StoreError, TimelineReads,
+    EntryRow, EventsOf, List, Order, Page, Read, RequestReads, Store, StoreError,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::{Db, World};
@@ -63,10 +63,10 @@ pub async fn events<W: World>(
         ..Page::first(call.query.limit)
     };
     let found = async {
-        if snapshot.operation(id).await?.is_none() {
+        if snapshot.read(id).await?.is_none() {
             return Ok(None);
         }
-        Ok(Some(snapshot.operation_events(id, &page).await?))
+        Ok(Some(snapshot.list(&EventsOf(id), &page).await?))
     }
     .await;
     let page = closing(snapshot, found).await?.ok_or_else(missing)?;
@@ -90,7 +90,7 @@ async fn stream<W: World>(
     let (mut snapshot, read) = call.read().await?;
     let found = async {
         let now = snapshot.clock().await?;
-        Ok((now, snapshot.operation(id).await?.is_some()))
+        Ok((now, snapshot.read(id).await?.is_some()))
     }
     .await;
     let (now, known) = closing(snapshot, found).await?;
@@ -182,8 +182,8 @@ impl<W: World> Follows<W> {
         let found = async {
             let now = snapshot.clock().await?;
             let installation = snapshot.installation().await?;
-            let operation = snapshot.operation(self.operation).await?;
-            let events = snapshot.operation_events(self.operation, &page).await?;
+            let operation = snapshot.read(self.operation).await?;
+            let events = snapshot.list(&EventsOf(self.operation), &page).await?;
             Ok::<_, StoreError>((now, installation, operation, events))
         }
         .await;

@@ -10,7 +10,8 @@ use bronzeward_api::bodies::head::{
 use bronzeward_api::routes::{self, Endpoint};
 use bronzeward_core::problem::Problem;
 use bronzeward_engine::ports::store::{
-    AssignmentRevisionRow, FragmentRevisionRow, Paged, ProfileRevisionRow, SourceReads, StoreError,
+    AssignmentRevisionRow, Find, FragmentRevisionRow, HeadsOf, List, Paged, ProfileRevisionRow,
+    Read, RevisionsOf, StoreError,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::HeadRow;
@@ -141,7 +142,7 @@ async fn heads<W: World, E: Endpoint<Answer = Page<B>>, K: Kind, B>(
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?.of(wrap);
-    let paged = snapshot.heads(kind, cluster, &page).await;
+    let paged = snapshot.list(&HeadsOf(kind, cluster), &page).await;
     let paged = closing(snapshot, paged).await?;
     let items = paged.items.iter();
     let items = items.map(|row| Ok((row.id.to_string(), body(row)?)));
@@ -158,7 +159,7 @@ async fn head<W: World, E: Endpoint>(
     body: fn(&HeadRow) -> Result<E::Answer, Refused>,
 ) -> Handled<E> {
     let (mut snapshot, _) = call.read().await?;
-    let row = snapshot.head(id).await;
+    let row = snapshot.read(id).await;
     let row = closing(snapshot, row).await?.ok_or_else(missing)?;
     Ok(ok_with_etag(&body(&row)?, row.etag))
 }
@@ -221,8 +222,11 @@ async fn revisions<W: World, E, K: Kind>(
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?.of(wrap);
     let found = async {
-        match snapshot.head(of).await? {
-            Some(head) => snapshot.revisions_of(&head, &page).await.map(Some),
+        match snapshot.read(of).await? {
+            Some(head) => snapshot
+                .list(&RevisionsOf(head.clone()), &page)
+                .await
+                .map(Some),
             None => Ok(None),
         }
     }
@@ -266,8 +270,8 @@ pub async fn fragment_revisions<W: World>(
         _ => None,
     };
     let mut page = revisions(&call, of, RevisionId::Fragment, only).await?;
-    let ids = page.ids.iter().copied().collect();
-    let rows = page.snapshot.fragment_revisions(&ids).await;
+    let ids: BTreeSet<_> = page.ids.iter().copied().collect();
+    let rows = page.snapshot.find(&ids).await;
     page_of(&call, page, rows, |row| row.id, fragment).await
 }
 
@@ -280,8 +284,8 @@ pub async fn profile_revisions<W: World>(
         _ => None,
     };
     let mut page = revisions(&call, of, RevisionId::Profile, only).await?;
-    let ids = page.ids.iter().copied().collect();
-    let rows = page.snapshot.profile_revisions(&ids).await;
+    let ids: BTreeSet<_> = page.ids.iter().copied().collect();
+    let rows = page.snapshot.find(&ids).await;
     page_of(&call, page, rows, |row| row.id, profile).await
 }
 
@@ -294,8 +298,8 @@ pub async fn assignment_revisions<W: World>(
         _ => None,
     };
     let mut page = revisions(&call, of, RevisionId::Assignment, only).await?;
-    let ids = page.ids.iter().copied().collect();
-    let rows = page.snapshot.assignment_revisions(&ids).await;
+    let ids: BTreeSet<_> = page.ids.iter().copied().collect();
+    let rows = page.snapshot.find(&ids).await;
     page_of(&call, page, rows, |row| row.id, assignment).await
 }
 
@@ -304,7 +308,7 @@ pub async fn read_fragment_revision<W: World>(
 ) -> Handled<routes::ReadFragmentRevision> {
     let id = call.at.revision;
     let (mut snapshot, _) = call.read().await?;
-    let rows = snapshot.fragment_revisions(&BTreeSet::from([id])).await;
+    let rows = snapshot.find(&BTreeSet::from([id])).await;
     let row = closing(snapshot, rows).await?.pop().ok_or_else(missing)?;
     Ok(ok(&fragment(&row)?))
 }
@@ -314,7 +318,7 @@ pub async fn read_profile_revision<W: World>(
 ) -> Handled<routes::ReadProfileRevision> {
     let id = call.at.revision;
     let (mut snapshot, _) = call.read().await?;
-    let rows = snapshot.profile_revisions(&BTreeSet::from([id])).await;
+    let rows = snapshot.find(&BTreeSet::from([id])).await;
     let row = closing(snapshot, rows).await?.pop().ok_or_else(missing)?;
     Ok(ok(&profile(&row)?))
 }
@@ -324,7 +328,7 @@ pub async fn read_assignment_revision<W: World>(
 ) -> Handled<routes::ReadAssignmentRevision> {
     let id = call.at.revision;
     let (mut snapshot, _) = call.read().await?;
-    let rows = snapshot.assignment_revisions(&BTreeSet::from([id])).await;
+    let rows = snapshot.find(&BTreeSet::from([id])).await;
     let row = closing(snapshot, rows).await?.pop().ok_or_else(missing)?;
     Ok(ok(&assignment(&row)?))
 }

@@ -7,10 +7,11 @@ use bronzeward_api::routes;
 use bronzeward_core::principal::{Principal, Subject};
 use bronzeward_core::problem::Problem;
 use bronzeward_engine::plan::approval::{IdentityRevoked, Named};
-use bronzeward_engine::ports::store::PrincipalReads;
+use bronzeward_engine::ports::store::Find;
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
 use bronzeward_words::id::PrincipalId;
+use std::collections::BTreeSet;
 
 use super::wire;
 use crate::call::{Call, closing};
@@ -76,7 +77,9 @@ pub async fn principals<W: World>(
         .collect::<Result<_, _>>()
         .map_err(|_| Problem::invalid_request("An identifier is malformed."))?;
     let (mut snapshot, _) = call.read().await?;
-    let found = snapshot.principals(&asked.iter().copied().collect()).await;
+    let found = snapshot
+        .find(&asked.iter().copied().collect::<BTreeSet<_>>())
+        .await;
     let found = closing(snapshot, found).await?;
     let items = asked.into_iter().map(|id| {
         let row = found.iter().find(|principal| principal.id == id);

@@ -5,7 +5,7 @@ use bronzeward_api::routes::{self, Endpoint};
 use bronzeward_core::problem::Problem;
 use bronzeward_engine::ingestion::start::{ClaimRead, IngestionStart};
 use bronzeward_engine::ingestion::{Ingester, Input, Start, read_claim};
-use bronzeward_engine::ports::store::{ClaimFilter, ClaimReads, Paged, PrincipalReads, StoreError};
+use bronzeward_engine::ports::store::{ClaimFilter, List, Paged, Read, RequestReads, StoreError};
 use bronzeward_engine::request::{Refused, Rendered};
 use bronzeward_engine::world::World;
 use bronzeward_machineconfig::secret::Unresolved;
@@ -60,7 +60,7 @@ pub async fn list<W: World>(
             cluster,
             now,
         };
-        let paged = snapshot.claims(&filter, &page).await?;
+        let paged = snapshot.list(&filter, &page).await?;
         let items = paged.items.into_iter();
         let items = items
             .map(|(row, operation)| read_claim(&rules, row, operation, now))
@@ -83,7 +83,7 @@ pub(super) async fn found<W: World>(
     let rules = call.app.db.rules();
     let found = async {
         let now = snapshot.clock().await?;
-        let found = snapshot.claim(id).await?;
+        let found = snapshot.read(id).await?;
         found
             .map(|(row, operation)| read_claim(&rules, row, operation, now))
             .transpose()

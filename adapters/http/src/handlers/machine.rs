@@ -13,7 +13,8 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_engine::machine::MachineInput;
 use bronzeward_engine::plan::{applied, waiting};
 use bronzeward_engine::ports::store::{
-    EntryRow, InventoryReads, Order, Page, Paged, Standing, StoreError, StoreReads, TimelineReads,
+    EntryRow, List, MachineFilter, Order, Page, Paged, Read, Standing, StoreError, StoreReads,
+    TimelineReads,
 };
 use bronzeward_engine::request::{Refused, Rendered};
 use bronzeward_engine::rows::MachineRow;
@@ -141,7 +142,15 @@ pub async fn list<W: World>(
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
     let read = async {
-        let paged = snapshot.machines(of, named.as_ref(), &page).await?;
+        let paged = snapshot
+            .list(
+                &MachineFilter {
+                    cluster: of,
+                    name: named.clone(),
+                },
+                &page,
+            )
+            .await?;
         let bodies = read_bodies(&mut snapshot, &paged.items).await?;
         Ok::<_, StoreError>((paged, bodies))
     };
@@ -166,7 +175,7 @@ pub async fn read<W: World>(
     let id = call.at.machine;
     let (mut snapshot, _) = call.read().await?;
     let read = async {
-        let row = snapshot.machine(id).await?;
+        let row = snapshot.read(id).await?;
         read_bodies(&mut snapshot, row.as_slice()).await
     };
     let read = read.await;
@@ -264,7 +273,7 @@ pub async fn timeline<W: World>(
         limit: call.query.limit,
         order,
     };
-    let known = snapshot.machine(machine).await;
+    let known = snapshot.read(machine).await;
     let read_page = snapshot.machine_timeline(machine, &page).await;
     let found = match (known, read_page) {
         (Ok(known), Ok(page)) => Ok(known.map(|_| page)),

@@ -7,7 +7,7 @@ use bronzeward_api::bodies::machine::{
 use bronzeward_api::routes;
 use bronzeward_core::node_observation::Observation;
 use bronzeward_engine::node_observation::unread;
-use bronzeward_engine::ports::store::{InventoryReads, ObservationReads, Paged};
+use bronzeward_engine::ports::store::{List, ObservationsOf, Paged, Read};
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
 
@@ -76,8 +76,8 @@ pub async fn list<W: World>(
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
     let found = async {
-        let known = snapshot.machine(machine).await?;
-        let paged = snapshot.observations(machine, &page).await?;
+        let known = snapshot.read(machine).await?;
+        let paged = snapshot.list(&ObservationsOf(machine), &page).await?;
         Ok(known.map(|_| paged))
     }
     .await;

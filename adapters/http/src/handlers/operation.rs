@@ -10,7 +10,7 @@ use bronzeward_api::routes;
 use bronzeward_core::operation::attempt::Attempt;
 use bronzeward_core::problem::{Member, Problem};
 use bronzeward_engine::ports::store::{
-    EntryRow, JobReads, OperationExtras, OperationFilter, OperationReads, Paged,
+    EntryRow, List, OperationExtras, OperationFilter, OperationReads, Paged, Read,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::OperationRow;
@@ -172,7 +172,7 @@ pub async fn list<W: World>(
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
     let found = async {
-        let paged = snapshot.operations(&filter, &page).await?;
+        let paged = snapshot.list(&filter, &page).await?;
         let of_plans: Vec<OperationId> = paged.items.iter().filter_map(of_a_plan).collect();
         let extras = snapshot.operation_extras(&of_plans).await?;
         Ok((paged, extras))
@@ -198,7 +198,7 @@ pub async fn read<W: World>(
     let id = call.at.operation;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
-        let Some(row) = snapshot.operation(id).await? else {
+        let Some(row) = snapshot.read(id).await? else {
             return Ok(None);
         };
         let of_plans: Vec<OperationId> = of_a_plan(&row).into_iter().collect();

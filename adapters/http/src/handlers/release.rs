@@ -10,8 +10,9 @@ use bronzeward_api::routes::{self, Endpoint};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::release::RendererRecord;
 use bronzeward_engine::ports::store::{
-    LeftOut, NewContinuation, Outcome, Paged, ProvenanceRow, ReleaseMachineRow, ReleaseReads,
-    ReleaseRow, ReleaseSourceRow, StoreError,
+    Find, LeftOut, LeftOutOf, List, MachinesOf, NewContinuation, Outcome, Paged, ProvenanceOf,
+    ProvenanceRow, Read, ReleaseMachineRow, ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
+    StoreError,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::{RawSnapshot, World};
@@ -90,9 +91,9 @@ async fn whole<W: World>(
     snapshot: &mut RawSnapshot<W>,
     row: ReleaseRow,
 ) -> Result<Whole, StoreError> {
-    let sources = snapshot.release_sources(row.id).await?;
-    let machines = snapshot.release_machines(row.id).await?;
-    let left_out = snapshot.left_out(row.id).await?;
+    let sources = snapshot.find(&SourcesOf(row.id)).await?;
+    let machines = snapshot.find(&MachinesOf(row.id)).await?;
+    let left_out = snapshot.find(&LeftOutOf(row.id)).await?;
     Ok((row, sources, machines, left_out))
 }
 
@@ -104,7 +105,7 @@ pub async fn list<W: World>(
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
     let found = async {
-        let paged = snapshot.releases(cluster, &page).await?;
+        let paged = snapshot.list(&ReleasesOf(cluster), &page).await?;
         let mut items = Vec::with_capacity(paged.items.len());
         for row in paged.items {
             items.push(whole::<W>(&mut snapshot, row).await?);
@@ -129,7 +130,7 @@ pub async fn read<W: World>(
     let id = call.at.release;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
-        match snapshot.release(id).await? {
+        match snapshot.read(id).await? {
             Some(row) => Ok(Some(whole::<W>(&mut snapshot, row).await?)),
             None => Ok(None),
         }
@@ -178,8 +179,8 @@ pub async fn review<W: World>(
     let of = call.at.machine;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
-        let row = snapshot.release_machine(id, of).await?;
-        let records = snapshot.provenance(id, of).await?;
+        let row = snapshot.read((id, of)).await?;
+        let records = snapshot.find(&ProvenanceOf(id, of)).await?;
         Ok(row.map(|row| (row, records)))
     }
     .await;

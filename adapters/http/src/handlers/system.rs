@@ -10,7 +10,7 @@ use bronzeward_api::routes;
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::StartMode;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{ActFilter, ActRow, Paged, PrincipalReads};
+use bronzeward_engine::ports::store::{ActFilter, ActRow, List, Paged};
 use bronzeward_engine::principal::authenticate::WhoAmI;
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
@@ -44,7 +44,7 @@ pub async fn acts<W: World>(call: Call<'_, W, routes::ListActs>) -> Handled<rout
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
-    let paged = snapshot.acts(&filter, &page).await;
+    let paged = snapshot.list(&filter, &page).await;
     let paged = closing(snapshot, paged).await?;
     let items = paged.items.iter().map(act).collect::<Result<Vec<_>, _>>()?;
     let paged = Paged {

@@ -11,9 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use bronzeward_core::dependency::status::{AlertKind, Progress, Status};
 use bronzeward_core::dependency::{Class, Reason};
 use bronzeward_core::release::StatusRow;
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AlertRow, AlertSubject, Dependency, DependencyAlert, DependencyReads, DependencyRow, LockMode,
-    Page, Paged,
+    AlertRow, AlertSubject, AlertsOf, Dependency, DependencyAlert, DependencyReads, DependencyRow,
+    DependentsOf, Find, InClasses, List, Lock, LockMode, Page, Paged, Read, VersionsOf,
 };
 use bronzeward_words::id::{DependencyAlertId, DependencyId, ReleaseId};
 use diesel::prelude::*;
@@ -24,121 +25,90 @@ use crate::schema::{
     dependency_alert, dependency_alert_release, dependency_effective, dependency_encryption,
     dependency_monitor, dependency_reproduction, dependency_status, release,
 };
-use crate::store::{Access, PgRows};
-use crate::time::Stamp;
+use crate::store::{Access, PgRows, PgTx};
+use crate::stored::raw::{Decode, Encode, raws};
+use crate::stored::spelling::spelled;
+use crate::stored::{Loaded, Stored, loaded, narrow, stored};
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = dependency_status)]
-pub(crate) struct StatusRecord {
-    id: String,
-    provider: String,
-    provider_object: String,
-    version: i64,
-    created: String,
-    class: String,
-    reason: Option<String>,
-    first_retained_at: Option<Stamp>,
-    unknown_since: Option<Stamp>,
-    persistent_alert_at: Option<Stamp>,
-    scheduled_deletion: Option<String>,
-    warned_deletion: Option<String>,
-    observed_from: Stamp,
-    recorded_at: Stamp,
-    answer_date: Option<Stamp>,
+spelled! {
+    Class as String, |it| it.name().to_owned(), |text| Self::parse(&text);
+    Reason as String, |it| it.name().to_owned(), |text| Self::parse(&text);
+    AlertKind as String, |it| it.name().to_owned(), |text| Self::parse(&text);
 }
 
-fn class(text: &str) -> Out<Class> {
-    Class::parse(text).ok_or_else(fault)
+stored!(Status in dependency_status {
+    class,
+    reason,
+    first_retained: first_retained_at,
+    unknown_since,
+    lasting_alert: persistent_alert_at,
+    scheduled: scheduled_deletion,
+    warned: warned_deletion,
+    observed_from,
+    recorded_at,
+    answered: answer_date,
+});
+stored!(DependencyRow in dependency_status {
+    id,
+    dependency: (provider_object, version, created),
+    status: [Status],
+} beside (kv: bool));
+loaded!(Progress in dependency_monitor {
+    at: progress,
+    last_pass: last_pass_at,
+    last_stall: last_stall_at,
+    logged: last_logged_seq,
+});
+stored!(AlertRow in dependency_alert {
+    id,
+    kind,
+    epoch,
+    at,
+} beside (subject: Option<AlertSubject>));
+
+/// An alert's subject: NULL throughout for an alert of the monitor itself.
+pub(crate) struct About {
+    dependency: Option<Dependency>,
+    class: Option<Class>,
+    reason: Option<Reason>,
+    scheduled: Option<String>,
+    observed_from: Option<DbTime>,
+    answered: Option<DbTime>,
 }
 
-fn reason(text: Option<&str>) -> Out<Option<Reason>> {
-    text.map(|text| Reason::parse(text).ok_or_else(fault))
-        .transpose()
-}
-
-impl StatusRecord {
-    fn row(self) -> Out<DependencyRow> {
-        let time = |stamp: Option<Stamp>| stamp.map(|stamp| stamp.0);
-        Ok(DependencyRow {
-            id: id(&self.id)?,
-            kv: self.provider == "kv",
-            dependency: Dependency {
-                object: self.provider_object,
-                version: self.version,
-                created: self.created,
-            },
-            status: Status {
-                class: class(&self.class)?,
-                reason: reason(self.reason.as_deref())?,
-                first_retained: time(self.first_retained_at),
-                unknown_since: time(self.unknown_since),
-                lasting_alert: time(self.persistent_alert_at),
-                scheduled: self.scheduled_deletion,
-                warned: self.warned_deletion,
-                observed_from: self.observed_from.0,
-                recorded_at: self.recorded_at.0,
-                answered: time(self.answer_date),
-            },
-        })
-    }
-
-    /// What a publication compares.
-    fn compared(self) -> Out<StatusRow> {
-        Ok(StatusRow {
-            id: id(&self.id)?,
-            class: class(&self.class)?,
-            object: self.provider_object,
-            version: self.version,
-            created: self.created,
-            recorded_at: self.recorded_at.0,
-        })
-    }
-}
-
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = dependency_alert)]
-struct AlertRecord {
-    id: String,
-    kind: String,
-    dependency_id: Option<String>,
-    class: Option<String>,
-    reason: Option<String>,
-    provider_object: Option<String>,
-    version: Option<i64>,
-    created: Option<String>,
-    scheduled_deletion: Option<String>,
-    observed_from: Option<Stamp>,
-    answer_date: Option<Stamp>,
-    epoch: String,
-    at: Stamp,
-}
-
-impl AlertRecord {
-    fn row(self) -> Out<AlertRow> {
-        let subject = match self.dependency_id {
+stored!(About in dependency_alert {
+    dependency: (provider_object, version, created),
+    class,
+    reason,
+    scheduled: scheduled_deletion,
+    observed_from,
+    answered: answer_date,
+});
+impl Decode<(Loaded<AlertRow>, Option<String>, Loaded<About>)> for AlertRow {
+    fn decode((own, of, about): (Loaded<AlertRow>, Option<String>, Loaded<About>)) -> Out<Self> {
+        let about = About::decode(about)?;
+        let subject = match Decode::decode(of)? {
             None => None,
-            Some(of) => Some(AlertSubject {
-                id: id(&of)?,
-                dependency: Dependency {
-                    object: self.provider_object.ok_or_else(fault)?,
-                    version: self.version.ok_or_else(fault)?,
-                    created: self.created.ok_or_else(fault)?,
-                },
-                class: class(&self.class.ok_or_else(fault)?)?,
-                reason: reason(self.reason.as_deref())?,
-                scheduled: self.scheduled_deletion,
-                observed_from: self.observed_from.ok_or_else(fault)?.0,
-                answered: self.answer_date.map(|date| date.0),
+            Some(id) => Some(AlertSubject {
+                id,
+                dependency: about.dependency.ok_or_else(fault)?,
+                class: about.class.ok_or_else(fault)?,
+                reason: about.reason,
+                scheduled: about.scheduled,
+                observed_from: about.observed_from.ok_or_else(fault)?,
+                answered: about.answered,
             }),
         };
-        Ok(AlertRow {
-            id: id(&self.id)?,
-            kind: AlertKind::parse(&self.kind).ok_or_else(fault)?,
-            subject,
-            epoch: id(&self.epoch)?,
-            at: self.at.0,
-        })
+        Self::decode((own, subject))
     }
+}
+
+/// Every version, selected as a [`DependencyRow`].
+macro_rules! versions {
+    () => {
+        dependency_status::table
+            .select((DependencyRow::COLUMNS, dependency_status::provider.eq("kv")))
+    };
 }
 
 /// The releases of one table of dependencies that name a version.
@@ -159,14 +129,11 @@ impl<M: Access> PgRows<M> {
         objects: &BTreeSet<String>,
         mode: Option<LockMode>,
     ) -> Out<Vec<StatusRow>> {
-        use dependency_status::dsl;
-        let objects: Vec<String> = objects.iter().cloned().collect();
-        let query = dsl::dependency_status
-            .filter(dsl::provider_object.eq_any(objects))
-            .order(dsl::id)
-            .select(StatusRecord::as_select());
-        let rows: Vec<StatusRecord> = load_locked!(self, query, mode)?;
-        rows.into_iter().map(StatusRecord::compared).collect()
+        let query = versions!()
+            .filter(dependency_status::provider_object.eq_any(raws(objects)))
+            .order(dependency_status::id);
+        let rows: Vec<DependencyRow> = load_locked!(self.rows, query, mode)?;
+        Ok(rows.into_iter().map(DependencyRow::compared).collect())
     }
 
     /// The releases that alerts name.
@@ -182,116 +149,124 @@ impl<M: Access> PgRows<M> {
         }
         Ok(named)
     }
+
+    pub(crate) async fn monitor_row(&mut self, mode: Option<LockMode>) -> Out<Progress> {
+        let query = dependency_monitor::table.select(Progress::COLUMNS);
+        load_locked!(self.row, query, mode)?.ok_or_else(fault)
+    }
 }
 
-impl<M: Access> DependencyReads for PgRows<M> {
-    async fn dependencies(
+impl<M: Access> Read<DependencyId, DependencyRow> for PgRows<M> {
+    async fn read(&mut self, of: DependencyId) -> Out<Option<DependencyRow>> {
+        let query = versions!().filter(dependency_status::id.eq(of.raw()));
+        self.row(query).await
+    }
+}
+
+impl Lock<DependencyId, DependencyRow> for PgTx {
+    async fn lock_rows(
         &mut self,
-        classes: &[Class],
+        of: &BTreeSet<DependencyId>,
+        mode: Option<LockMode>,
+    ) -> Out<Vec<DependencyRow>> {
+        let query = versions!()
+            .filter(dependency_status::id.eq_any(raws(of)))
+            .order(dependency_status::id);
+        load_locked!(self.rows, query, mode)
+    }
+}
+
+impl<M: Access> Find<VersionsOf, StatusRow> for PgRows<M> {
+    async fn find(&mut self, of: &VersionsOf) -> Out<Vec<StatusRow>> {
+        self.status_rows(&of.0, None).await
+    }
+}
+
+impl<M: Access> List<InClasses, DependencyId, DependencyRow> for PgRows<M> {
+    async fn list(
+        &mut self,
+        classes: &InClasses,
         page: &Page<DependencyId>,
     ) -> Out<Paged<DependencyRow>> {
-        use dependency_status::dsl;
-        let mut query = dsl::dependency_status
-            .select(StatusRecord::as_select())
-            .into_boxed();
+        let mut query = versions!().into_boxed();
         if let Some(after) = page.after {
-            query = query.filter(dsl::id.gt(after.to_string()));
+            query = query.filter(dependency_status::id.gt(after.raw()));
         }
-        if !classes.is_empty() {
-            let names = classes.iter().map(|class| class.name());
-            query = query.filter(dsl::class.eq_any(names.collect::<Vec<_>>()));
+        if !classes.0.is_empty() {
+            query = query.filter(dependency_status::class.eq_any(raws(&classes.0)));
         }
-        let rows: Vec<StatusRecord> = self
-            .load(query.order(dsl::id).limit(i64::from(page.limit) + 1))
-            .await?;
-        let rows = rows.into_iter().map(StatusRecord::row);
-        Ok(Paged::from_overfetched(
-            rows.collect::<Out<_>>()?,
-            page.limit,
-        ))
+        self.page(query.order(dependency_status::id), page).await
     }
+}
 
-    async fn dependency(&mut self, of: DependencyId) -> Out<Option<DependencyRow>> {
-        let query = dependency_status::table
-            .find(of.to_string())
-            .select(StatusRecord::as_select());
-        let found: Option<StatusRecord> = self.optional(query).await?;
-        found.map(StatusRecord::row).transpose()
-    }
-
-    async fn dependents(
-        &mut self,
-        of: &Dependency,
-        page: &Page<ReleaseId>,
-    ) -> Out<Paged<ReleaseId>> {
+impl<M: Access> List<DependentsOf, ReleaseId, ReleaseId> for PgRows<M> {
+    async fn list(&mut self, of: &DependentsOf, page: &Page<ReleaseId>) -> Out<Paged<ReleaseId>> {
         let named = release::id
-            .eq_any(naming!(dependency_effective, of))
-            .or(release::id.eq_any(naming!(dependency_reproduction, of)))
-            .or(release::id.eq_any(naming!(dependency_encryption, of)));
+            .eq_any(naming!(dependency_effective, of.0))
+            .or(release::id.eq_any(naming!(dependency_reproduction, of.0)))
+            .or(release::id.eq_any(naming!(dependency_encryption, of.0)));
         let mut query = release::table
             .filter(named)
             .select(release::id)
             .into_boxed();
         if let Some(after) = page.after {
-            query = query.filter(release::id.gt(after.to_string()));
+            query = query.filter(release::id.gt(after.raw()));
         }
-        let found: Vec<String> = self
-            .load(query.order(release::id).limit(i64::from(page.limit) + 1))
-            .await?;
-        let found = found.iter().map(|release| id(release));
-        Ok(Paged::from_overfetched(
-            found.collect::<Out<_>>()?,
-            page.limit,
-        ))
+        self.page(query.order(release::id), page).await
     }
+}
 
-    async fn dependency_alerts(
+impl<M: Access> List<AlertsOf, DependencyAlertId, AlertRow> for PgRows<M> {
+    async fn list(
         &mut self,
-        of: Option<DependencyId>,
+        of: &AlertsOf,
         page: &Page<DependencyAlertId>,
     ) -> Out<Paged<AlertRow>> {
-        use dependency_alert::dsl;
-        let mut query = dsl::dependency_alert
-            .select(AlertRecord::as_select())
-            .into_boxed();
+        let columns = (
+            AlertRow::COLUMNS,
+            dependency_alert::dependency_id,
+            About::COLUMNS,
+        );
+        let mut query = dependency_alert::table.select(columns).into_boxed();
         if let Some(after) = page.after {
-            let find = dsl::dependency_alert
-                .find(after.to_string())
-                .select(dsl::seq);
-            let seq: Option<i64> = self.optional(find).await?;
+            let row = dependency_alert::table.find(after.raw());
+            let seq: Option<i64> = self.row(row.select(dependency_alert::seq)).await?;
             // An alert is never deleted, so a missing one is of another state of the database;
             // nothing follows it.
-            query = query.filter(dsl::seq.gt(seq.unwrap_or(i64::MAX)));
+            query = query.filter(dependency_alert::seq.gt(seq.unwrap_or(i64::MAX)));
         }
-        if let Some(of) = of {
-            query = query.filter(dsl::dependency_id.eq(of.to_string()));
-        }
-        let rows: Vec<AlertRecord> = self
-            .load(query.order(dsl::seq).limit(i64::from(page.limit) + 1))
-            .await?;
-        let rows = rows.into_iter().map(AlertRecord::row);
-        Ok(Paged::from_overfetched(
-            rows.collect::<Out<_>>()?,
-            page.limit,
-        ))
+        narrow!(
+            query,
+            dependency_alert {
+                dependency_id: of.0
+            }
+        );
+        self.page(query.order(dependency_alert::seq), page).await
     }
+}
 
+impl<M: Access> DependencyReads for PgRows<M> {
     async fn unlogged_alerts(&mut self, after: i64, most: u16) -> Out<Vec<(i64, DependencyAlert)>> {
-        use dependency_alert::dsl;
-        let query = dsl::dependency_alert
-            .filter(dsl::seq.gt(after))
-            .order(dsl::seq)
+        let query = dependency_alert::table
+            .filter(dependency_alert::seq.gt(after))
+            .order(dependency_alert::seq)
             .limit(i64::from(most))
-            .select((dsl::seq, AlertRecord::as_select()));
-        let rows: Vec<(i64, AlertRecord)> = self.load(query).await?;
-        let alerts: Vec<String> = rows.iter().map(|(_, row)| row.id.clone()).collect();
+            .select((
+                dependency_alert::seq,
+                (
+                    AlertRow::COLUMNS,
+                    dependency_alert::dependency_id,
+                    About::COLUMNS,
+                ),
+            ));
+        let rows: Vec<(i64, AlertRow)> = self.rows(query).await?;
+        let alerts = raws(rows.iter().map(|(_, row)| row.id));
         let mut named = self.named(&alerts).await?;
         let rows = rows.into_iter().map(|(number, row)| {
-            let releases = named.remove(&row.id).unwrap_or_default();
-            let row = row.row()?;
-            Ok((number, DependencyAlert { row, releases }))
+            let releases = named.remove(row.id.as_str()).unwrap_or_default();
+            (number, DependencyAlert { row, releases })
         });
-        rows.collect()
+        Ok(rows.collect())
     }
 
     async fn told_of_deletion(
@@ -311,28 +286,5 @@ impl<M: Access> DependencyReads for PgRows<M> {
 
     async fn monitor_progress(&mut self) -> Out<Progress> {
         self.monitor_row(None).await
-    }
-}
-
-/// Progress, last pass, last stall and the number of the last alert with a line.
-type MonitorRecord = (Stamp, Option<Stamp>, Option<Stamp>, i64);
-
-impl<M: Access> PgRows<M> {
-    async fn monitor_row(&mut self, mode: Option<LockMode>) -> Out<Progress> {
-        use dependency_monitor::dsl;
-        let query = dsl::dependency_monitor.select((
-            dsl::progress,
-            dsl::last_pass_at,
-            dsl::last_stall_at,
-            dsl::last_logged_seq,
-        ));
-        let mut rows: Vec<MonitorRecord> = load_locked!(self, query, mode)?;
-        let (at, last_pass, last_stall, logged) = rows.pop().ok_or_else(fault)?;
-        Ok(Progress {
-            at: at.0,
-            last_pass: last_pass.map(|at| at.0),
-            last_stall: last_stall.map(|at| at.0),
-            logged,
-        })
     }
 }

@@ -1,157 +1,75 @@
-//! Statuses, alerts and the monitor's row, as they are locked and written.
+//! Statuses, alerts and the monitor's row, as they are written.
 
-use std::time::Duration;
-
-use bronzeward_core::dependency::status::{Progress, Status};
+use bronzeward_core::dependency::status::Status;
 use bronzeward_core::time::DbTime;
+use bronzeward_engine::ports::store::AlertRow;
 use bronzeward_engine::ports::store::{
-    DependencyAlert, DependencyRow, DependencyWrites, LockMode, MonitorStep, Seed,
+    DependencyAlert, Insert, InsertWith, MonitorStep, Seed, Set, TheMonitor,
 };
 use bronzeward_words::id::DependencyId;
 use diesel::prelude::*;
+use diesel::sql_types::Timestamptz;
 
-use super::StatusRecord;
-use crate::advisory::{AdvisoryLock, Class};
-use crate::convert::Out;
-use crate::load_locked;
-use crate::operation::one;
-use crate::schema::{
-    dependency_alert, dependency_alert_release, dependency_monitor, dependency_status,
-};
+use crate::convert::{Out, one};
+use crate::dependency::About;
+use crate::schema::{dependency_monitor, dependency_status};
 use crate::store::PgTx;
+use crate::stored::raw::Encode;
+use crate::stored::{Assigned, insert};
 use crate::time::Stamp;
 
 diesel::define_sql_function! {
     /// The later of two times.
-    fn greatest(one: diesel::sql_types::Timestamptz, other: diesel::sql_types::Timestamptz)
-        -> diesel::sql_types::Timestamptz;
+    fn greatest(one: Timestamptz, other: Timestamptz) -> Timestamptz;
 }
 
-impl PgTx {
-    /// One statement per row: an INSERT that waits for a concurrent publication's row keeps
-    /// the order in which every publication seeds.
-    pub(crate) async fn seed(&mut self, seeds: &[Seed], at: DbTime) -> Out<()> {
-        use dependency_status::dsl;
-        let mut ordered: Vec<&Seed> = seeds.iter().collect();
-        ordered.sort_by(|a, b| a.dependency.cmp(&b.dependency));
-        for seed in ordered {
-            let status = Status::first(&seed.classification, seed.classified_from, at);
-            let insert = diesel::insert_into(dsl::dependency_status)
-                .values((
-                    dsl::id.eq(seed.id.to_string()),
-                    dsl::provider.eq(if seed.kv { "kv" } else { "transit" }),
-                    dsl::provider_object.eq(seed.dependency.object.clone()),
-                    dsl::version.eq(seed.dependency.version),
-                    dsl::created.eq(seed.dependency.created.clone()),
-                    dsl::class.eq(status.class.name()),
-                    dsl::reason.eq(status.reason.map(|reason| reason.name())),
-                    dsl::scheduled_deletion.eq(status.scheduled),
-                    dsl::first_retained_at.eq(status.first_retained.map(Stamp)),
-                    dsl::unknown_since.eq(status.unknown_since.map(Stamp)),
-                    dsl::observed_from.eq(Stamp(status.observed_from)),
-                    dsl::recorded_at.eq(Stamp(status.recorded_at)),
-                ))
-                .on_conflict_do_nothing();
-            self.execute(insert).await?;
+/// One statement per row: an INSERT that waits for a concurrent publication's row keeps the order
+/// in which every publication seeds.
+impl InsertWith<Vec<Seed>, DbTime> for PgTx {
+    async fn insert_with(&mut self, seeds: &Vec<Seed>, at: &DbTime) -> Out<()> {
+        for row in Seed::rows(seeds, *at) {
+            let provider = dependency_status::provider.eq(if row.kv { "kv" } else { "transit" });
+            let insert =
+                diesel::insert_into(dependency_status::table).values((row.assigned(), provider));
+            self.execute(insert.on_conflict_do_nothing()).await?;
         }
         Ok(())
     }
+}
 
-    /// Has the server end this transaction where it stands still for longer.
-    async fn limit(&mut self, most: Option<Duration>) -> Out<()> {
-        let Some(most) = most else { return Ok(()) };
-        let most = most.as_millis();
-        let limits = format!(
-            "SET LOCAL statement_timeout = {most}; \
-             SET LOCAL idle_in_transaction_session_timeout = {most}"
-        );
-        self.tx.batch(&limits).await
-    }
-
-    pub(crate) async fn dependency_locked(
-        &mut self,
-        of: DependencyId,
-        mode: Option<LockMode>,
-    ) -> Out<Option<DependencyRow>> {
-        use dependency_status::dsl;
-        let query = dsl::dependency_status
-            .filter(dsl::id.eq(of.to_string()))
-            .select(StatusRecord::as_select());
-        let mut rows: Vec<StatusRecord> = load_locked!(self, query, mode)?;
-        rows.pop().map(StatusRecord::row).transpose()
-    }
-
-    pub(crate) async fn alert_log_tried(&mut self, most: Option<Duration>) -> Out<bool> {
-        self.limit(most).await?;
-        self.tx.try_lock(AdvisoryLock::of(Class::AlertLog)).await
-    }
-
-    pub(crate) async fn monitor_locked(
-        &mut self,
-        mode: Option<LockMode>,
-        most: Option<Duration>,
-    ) -> Out<Progress> {
-        self.limit(most).await?;
-        self.monitor_row(mode).await
+impl Set<DependencyId, Status> for PgTx {
+    async fn set(&mut self, of: DependencyId, status: Status) -> Out<()> {
+        let row = diesel::update(dependency_status::table.find(of.raw()));
+        one(self.execute(row.set(status.assigned())).await?)
     }
 }
 
-impl DependencyWrites for PgTx {
-    async fn record_status(&mut self, of: DependencyId, status: &Status) -> Out<()> {
-        use dependency_status::dsl;
-        let update = diesel::update(dsl::dependency_status.find(of.to_string())).set((
-            dsl::class.eq(status.class.name()),
-            dsl::reason.eq(status.reason.map(|reason| reason.name())),
-            dsl::first_retained_at.eq(status.first_retained.map(Stamp)),
-            dsl::unknown_since.eq(status.unknown_since.map(Stamp)),
-            dsl::persistent_alert_at.eq(status.lasting_alert.map(Stamp)),
-            dsl::scheduled_deletion.eq(status.scheduled.clone()),
-            dsl::warned_deletion.eq(status.warned.clone()),
-            dsl::observed_from.eq(Stamp(status.observed_from)),
-            dsl::recorded_at.eq(Stamp(status.recorded_at)),
-            dsl::answer_date.eq(status.answered.map(Stamp)),
-        ));
-        one(self.execute(update).await?)
-    }
-
-    async fn insert_dependency_alert(&mut self, alert: &DependencyAlert) -> Out<()> {
-        use dependency_alert::dsl;
-        let row = &alert.row;
-        let subject = row.subject.as_ref();
-        let of = subject.map(|subject| &subject.dependency);
-        let answered = subject.and_then(|subject| subject.answered);
-        let reason = subject.and_then(|subject| subject.reason);
+impl Insert<DependencyAlert> for PgTx {
+    async fn insert(&mut self, alert: &DependencyAlert) -> Out<()> {
+        let of = alert.row.subject.as_ref();
+        let about = About {
+            dependency: of.map(|of| of.dependency.clone()),
+            class: of.map(|of| of.class),
+            reason: of.and_then(|of| of.reason),
+            scheduled: of.and_then(|of| of.scheduled.clone()),
+            observed_from: of.map(|of| of.observed_from),
+            answered: of.and_then(|of| of.answered),
+        };
         // The number and the writer are the triggers' to fill in.
-        let insert = diesel::insert_into(dsl::dependency_alert).values((
-            dsl::id.eq(row.id.to_string()),
-            dsl::kind.eq(row.kind.name()),
-            dsl::dependency_id.eq(subject.map(|subject| subject.id.to_string())),
-            dsl::class.eq(subject.map(|subject| subject.class.name())),
-            dsl::reason.eq(reason.map(|reason| reason.name())),
-            dsl::provider_object.eq(of.map(|of| of.object.clone())),
-            dsl::version.eq(of.map(|of| of.version)),
-            dsl::created.eq(of.map(|of| of.created.clone())),
-            dsl::scheduled_deletion.eq(subject.and_then(|subject| subject.scheduled.clone())),
-            dsl::observed_from.eq(subject.map(|subject| Stamp(subject.observed_from))),
-            dsl::answer_date.eq(answered.map(Stamp)),
-            dsl::epoch.eq(row.epoch.to_string()),
-            dsl::at.eq(Stamp(row.at)),
-        ));
-        self.execute(insert).await?;
-        use dependency_alert_release as named;
-        let releases = alert.releases.iter().map(|release| {
-            let release = named::release_id.eq(release.to_string());
-            (named::alert_id.eq(row.id.to_string()), release)
-        });
-        let releases: Vec<_> = releases.collect();
-        for some in releases.chunks(MOST_NAMED) {
-            let insert = diesel::insert_into(named::table).values(some.to_vec());
-            self.execute(insert).await?;
-        }
-        Ok(())
+        insert!(self, dependency_alert {
+            [AlertRow]: alert.row,
+            dependency_id: of.map(|of| of.id),
+            [About]: about,
+        })?;
+        insert!(self, dependency_alert_release for release in &alert.releases => {
+            alert_id: alert.row.id,
+            release_id: release,
+        })
     }
+}
 
-    async fn advance_monitor(&mut self, step: MonitorStep) -> Out<()> {
+impl Set<TheMonitor, MonitorStep> for PgTx {
+    async fn set(&mut self, _: TheMonitor, step: MonitorStep) -> Out<()> {
         use dependency_monitor::dsl;
         let row = diesel::update(dsl::dependency_monitor);
         let written = match step {
@@ -176,6 +94,3 @@ impl DependencyWrites for PgTx {
         one(written?)
     }
 }
-
-/// How many releases one statement names; PostgreSQL takes 65,535 values.
-const MOST_NAMED: usize = 10_000;

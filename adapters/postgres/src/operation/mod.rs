@@ -1,156 +1,108 @@
 //! Operations of plans, their attempts and what came of them.
 
-mod extras;
 mod write;
-
-pub(crate) use write::one;
 
 use std::collections::BTreeMap;
 
-use bronzeward_core::drift::OpenDrift;
-use bronzeward_core::machine::Endpoint;
 use bronzeward_core::node_observation::AccessVersion;
 use bronzeward_core::operation::attempt::{Accounting, Attempt, Response, ResponseClass};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::node::NodeCode;
-use bronzeward_engine::ports::store::{AccountedRow, Marks, OperationExtras, OperationReads};
-use bronzeward_engine::rows::OperationRow;
+use bronzeward_engine::ports::store::{
+    AccountedRow, AttemptsOf, EntryRow, Find, Marks, OperationExtras, OperationReads,
+};
 use bronzeward_words::TimelineKind;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::{ClusterId, MachineId, OperationId};
+use bronzeward_words::id::{MachineId, OperationId};
 use diesel::prelude::*;
 
-use crate::convert::{Out, digest, fault, fence, id, opt_id, signed};
+use crate::convert::{Out, fault, id};
 use crate::plan::HOLDING;
-use crate::records::Operation;
 use crate::schema::{
-    accounting, attempt, drift_record, observation, observation_start, operation, plan, response,
-    timeline_event, use_time_check,
+    accounting, attempt, observation, observation_start, operation, plan, response, timeline_event,
+    use_time_check,
 };
 use crate::store::{Access, PgRows};
+use crate::stored::raw::{Decode, Encode, raws};
+use crate::stored::spelling::texts;
+use crate::stored::{Loaded, Stored, loaded, stored};
 use crate::time::Stamp;
+use crate::timeline::ENTRY;
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = attempt)]
-struct AttemptRecord {
-    id: String,
-    operation_id: String,
-    machine_id: String,
-    number: i32,
-    revision: i64,
-    owner: String,
-    owner_gen: i64,
-    owner_epoch: String,
-    route: String,
-    observation_id: String,
-    transport_deadline: Stamp,
-    verification_deadline: Stamp,
-    recorded_at: Stamp,
-}
+texts!(ResponseClass, NodeCode);
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = use_time_check)]
-struct CheckRecord {
-    access_path: Option<String>,
-    access_version: Option<i64>,
-    access_created: Option<String>,
-}
+stored!(Attempt in attempt {
+    id,
+    operation: operation_id,
+    machine: machine_id,
+    number,
+    fence: (owner, owner_gen, owner_epoch),
+    route,
+    evidence: observation_id,
+    revision,
+    at: recorded_at,
+    transport_deadline,
+    verification_deadline,
+} beside (access: AccessVersion, response: Option<Response>, accounting: Option<Accounting>));
+stored!(Response in response { class, revision, at } beside (code: &'static str));
 
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = response)]
-struct ResponseRecord {
-    revision: i64,
-    class: String,
-    code: String,
-    at: Stamp,
-}
-
-#[derive(Queryable, Selectable)]
-#[diesel(table_name = accounting)]
-struct AccountingRecord {
-    revision: i64,
-    start_observation: String,
-    end_observation: String,
-    facts: serde_json::Value,
-    principal_id: String,
-    role: String,
-    at: Stamp,
-}
-
+loaded!(Accounting in accounting {
+    by: (principal_id, role),
+    start: start_observation,
+    end: end_observation,
+    facts,
+    revision,
+    at,
+});
+/// An attempt, the access that its check read, its answer and its accounting.
 type Joined = (
-    AttemptRecord,
-    CheckRecord,
-    Option<ResponseRecord>,
-    Option<AccountingRecord>,
+    Loaded<Attempt>,
+    <Option<AccessVersion> as Encode>::Raw,
+    Option<(Loaded<Response>, String)>,
+    Option<Loaded<Accounting>>,
 );
 
-impl CheckRecord {
-    fn access(self) -> Out<AccessVersion> {
-        match (self.access_path, self.access_version, self.access_created) {
-            (Some(path), Some(version), Some(created)) => Ok(AccessVersion {
-                path,
-                version,
-                created,
-            }),
-            _ => Err(fault()),
-        }
-    }
-}
-
-impl ResponseRecord {
-    fn row(self) -> Out<Response> {
-        Ok(Response {
-            class: ResponseClass::parse(&self.class).ok_or_else(fault)?,
-            code: NodeCode::parse(&self.code).ok_or_else(fault)?.as_str(),
-            revision: TimelineRevision(self.revision),
-            at: self.at.0,
-        })
-    }
-}
-
-impl AccountingRecord {
-    fn row(self) -> Out<Accounting> {
-        let facts = self.facts.as_object().ok_or_else(fault)?;
-        let facts = facts
-            .iter()
-            .map(|(name, value)| {
-                let text = value.as_str().ok_or_else(fault)?;
-                Ok((name.clone(), text.to_owned()))
-            })
-            .collect::<Out<BTreeMap<_, _>>>()?;
-        Ok(Accounting {
-            by: signed(&self.principal_id, &self.role)?,
-            start: id(&self.start_observation)?,
-            end: id(&self.end_observation)?,
-            facts,
-            revision: TimelineRevision(self.revision),
-            at: self.at.0,
-        })
-    }
-}
-
-fn whole((of, check, answered, accounted): Joined) -> Out<Attempt> {
-    Ok(Attempt {
-        id: id(&of.id)?,
-        operation: id(&of.operation_id)?,
-        machine: id(&of.machine_id)?,
-        number: u8::try_from(of.number).map_err(|_| fault())?,
-        fence: fence(&of.owner, of.owner_gen, &of.owner_epoch)?,
-        route: Endpoint::parse(&of.route).map_err(|_| fault())?,
-        evidence: id(&of.observation_id)?,
-        access: check.access()?,
-        revision: TimelineRevision(of.revision),
-        at: of.recorded_at.0,
-        transport_deadline: of.transport_deadline.0,
-        verification_deadline: of.verification_deadline.0,
-        response: answered.map(ResponseRecord::row).transpose()?,
-        accounting: accounted.map(AccountingRecord::row).transpose()?,
-    })
+fn whole((own, access, answer, accounting): Joined) -> Out<Attempt> {
+    let access = Option::<AccessVersion>::decode(access)?.ok_or_else(fault)?;
+    let answer =
+        answer.map(|(row, code)| Response::decode((row, NodeCode::decode(code)?.as_str())));
+    Attempt::decode((
+        own,
+        access,
+        answer.transpose()?,
+        Decode::decode(accounting)?,
+    ))
 }
 
 impl<M: Access> PgRows<M> {
+    /// The attempts of these operations, each operation's in their order.
+    async fn attempts_of(&mut self, of: &[OperationId]) -> Out<Vec<Attempt>> {
+        let query = attempt::table
+            .inner_join(
+                use_time_check::table.on(use_time_check::machine_id
+                    .eq(attempt::machine_id)
+                    .and(use_time_check::revision.eq(attempt::check_revision))),
+            )
+            .left_join(response::table)
+            .left_join(accounting::table)
+            .filter(attempt::operation_id.eq_any(raws(of)))
+            .order((attempt::operation_id, attempt::number))
+            .select((
+                Attempt::COLUMNS,
+                (
+                    use_time_check::access_path,
+                    use_time_check::access_version,
+                    use_time_check::access_created,
+                ),
+                (Response::COLUMNS, response::code).nullable(),
+                Accounting::COLUMNS.nullable(),
+            ));
+        let rows: Vec<Joined> = self.load(query).await?;
+        rows.into_iter().map(whole).collect()
+    }
+
     async fn latest_entry(&mut self, of: OperationId, mark: EntryMark) -> Out<TimelineRevision> {
         use timeline_event::dsl;
         let query = dsl::timeline_event
@@ -162,16 +114,50 @@ impl<M: Access> PgRows<M> {
     }
 }
 
-impl<M: Access> OperationReads for PgRows<M> {
-    async fn attempts(&mut self, of: OperationId) -> Out<Vec<Attempt>> {
-        self.attempts_of(&[of]).await
+impl<M: Access> Find<AttemptsOf, Attempt> for PgRows<M> {
+    async fn find(&mut self, of: &AttemptsOf) -> Out<Vec<Attempt>> {
+        self.attempts_of(&[of.0]).await
     }
+}
 
+impl<M: Access> OperationReads for PgRows<M> {
     async fn operation_extras(
         &mut self,
         of: &[OperationId],
     ) -> Out<BTreeMap<OperationId, OperationExtras>> {
-        self.extras_of(of).await
+        use timeline_event::dsl;
+        let mut found: BTreeMap<OperationId, OperationExtras> = BTreeMap::new();
+        if of.is_empty() {
+            return Ok(found);
+        }
+        for attempt in self.attempts_of(of).await? {
+            let of_it = found.entry(attempt.operation).or_default();
+            of_it.attempts.push(attempt);
+        }
+        let entries = dsl::timeline_event
+            .filter(dsl::machine_id.is_not_null())
+            .filter(dsl::operation_id.eq_any(raws(of)));
+        let last = entries.clone().group_by(dsl::operation_id).select((
+            dsl::operation_id.assume_not_null(),
+            diesel::dsl::max(dsl::number),
+        ));
+        let last: Vec<(String, Option<i64>)> = self.load(last).await?;
+        for (of, number) in last {
+            found.entry(id(&of)?).or_default().last_entry = number;
+        }
+        let outcomes = entries
+            .filter(dsl::kind.eq_any(EntryMark::Completes.words()))
+            .order(dsl::number)
+            .select((dsl::operation_id.assume_not_null(), ENTRY));
+        let outcomes: Vec<(String, EntryRow)> = self.rows(outcomes).await?;
+        for (of, entry) in outcomes {
+            // An adoption's record comes before the change of Applied that it makes.
+            let of_it = found.entry(id(&of)?).or_default();
+            if of_it.outcome.is_none() {
+                of_it.outcome = Some(entry);
+            }
+        }
+        Ok(found)
     }
 
     async fn operation_marks(&mut self, of: OperationId) -> Out<Marks> {
@@ -179,28 +165,6 @@ impl<M: Access> OperationReads for PgRows<M> {
             since: self.latest_entry(of, EntryMark::Moves).await?,
             outdating: self.latest_entry(of, EntryMark::Outdates).await?,
         })
-    }
-
-    async fn open_operations(&mut self) -> Out<Vec<OperationRow>> {
-        use operation::dsl;
-        let query = dsl::operation
-            .filter(dsl::state.eq_any(HOLDING))
-            .filter(dsl::retired.eq(false))
-            .order(dsl::id)
-            .select(Operation::as_select());
-        let rows: Vec<Operation> = self.load(query).await?;
-        rows.into_iter().map(OperationRow::try_from).collect()
-    }
-
-    async fn rollout_holder(&mut self, of: ClusterId) -> Out<Option<OperationId>> {
-        use operation::dsl;
-        let query = dsl::operation
-            .filter(dsl::cluster_id.eq(of.to_string()))
-            .filter(dsl::state.eq_any(HOLDING))
-            .filter(dsl::retired.eq(false))
-            .select(dsl::id);
-        let found: Option<String> = self.optional(query).await?;
-        opt_id(found.as_deref())
     }
 
     async fn scope_held_since(&mut self, of: MachineId, since: TimelineRevision) -> Out<bool> {
@@ -218,35 +182,6 @@ impl<M: Access> OperationReads for PgRows<M> {
         self.one(query).await
     }
 
-    async fn drift_record(&mut self, of: MachineId) -> Out<Option<OpenDrift>> {
-        use drift_record::dsl;
-        let query = dsl::drift_record
-            .filter(dsl::machine_id.eq(of.to_string()))
-            .filter(dsl::state.eq("open"))
-            .select((
-                dsl::opened_revision,
-                dsl::applied_digest,
-                dsl::observed_digest,
-                dsl::observation_id,
-                dsl::last_observation_id,
-                dsl::late_landing,
-            ));
-        type Row = (i64, Vec<u8>, Vec<u8>, String, String, Option<String>);
-        let found: Option<Row> = self.optional(query).await?;
-        let Some((opened, applied, observed, first, last, landing)) = found else {
-            return Ok(None);
-        };
-        Ok(Some(OpenDrift {
-            machine: of,
-            revision: TimelineRevision(opened),
-            applied_digest: ConfigDigest::from_bytes(digest(&applied)?),
-            observed_digest: ConfigDigest::from_bytes(digest(&observed)?),
-            observation: id(&first)?,
-            last_observation: id(&last)?,
-            late_landing: opt_id(landing.as_deref())?,
-        }))
-    }
-
     async fn accounted_operation(&mut self, of: MachineId) -> Out<Option<AccountedRow>> {
         let query = accounting::table
             .inner_join(attempt::table)
@@ -256,15 +191,14 @@ impl<M: Access> OperationReads for PgRows<M> {
             .order(operation::seq.desc())
             .limit(1)
             .select((operation::id, plan::configuration_digest));
-        let found: Option<(String, Vec<u8>)> = self.optional(query).await?;
+        let found: Option<(OperationId, ConfigDigest)> = self.row(query).await?;
         let Some((of, artifact)) = found else {
             return Ok(None);
         };
-        let of = id(&of)?;
         Ok(Some(AccountedRow {
             operation: of,
-            artifact: ConfigDigest::from_bytes(digest(&artifact)?),
-            attempts: self.attempts(of).await?,
+            artifact,
+            attempts: self.attempts_of(&[of]).await?,
         }))
     }
 
@@ -281,8 +215,7 @@ impl<M: Access> OperationReads for PgRows<M> {
             .order(dsl::number)
             .limit(1)
             .select(dsl::at);
-        let found: Option<Stamp> = self.optional(query).await?;
-        Ok(found.map(|at| at.0))
+        self.row(query).await
     }
 
     async fn first_read_after(&mut self, of: MachineId, after: DbTime) -> Out<Option<DbTime>> {
@@ -295,7 +228,6 @@ impl<M: Access> OperationReads for PgRows<M> {
             .order(observation::recorded_at)
             .limit(1)
             .select(observation::recorded_at);
-        let found: Option<Stamp> = self.optional(query).await?;
-        Ok(found.map(|at| at.0))
+        self.row(query).await
     }
 }

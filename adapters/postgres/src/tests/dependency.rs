@@ -1,14 +1,16 @@
 //! Versions that releases depend on: who waits for whom, what a session takes along when it
 //! ends, and in which order alerts are numbered.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bronzeward_core::dependency::status::Status;
 use bronzeward_core::dependency::{Class, Reason};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    DependencyReads, DependencySession, DependencyWrites, LockMode, Locks, MonitorStep, Page,
-    Patience, ReleaseWrites, Sessions, Snapshot, Store, StoreError, StoreTx,
+    DependencyReads, DependencySession, InClasses, Insert, List, Lock, LockMode, Locks,
+    MonitorStep, Page, Patience, Read, Sessions, Set, Snapshot, Store, StoreError, StoreTx,
+    TheMonitor,
 };
 use bronzeward_words::id::DependencyId;
 use tokio_postgres::Client;
@@ -61,7 +63,10 @@ async fn a_publication_and_a_record_of_one_version_wait_for_each_other() {
     assert_eq!(held.expect("the row").len(), 1);
     let mut records = store.begin().await.expect("a transaction");
     let recording = tokio::spawn(async move {
-        let row = records.lock_dependency(dependency(0), update).await;
+        let row = records
+            .lock_rows(&BTreeSet::from([dependency(0)]), update)
+            .await
+            .map(|mut rows| rows.pop());
         (records, row)
     });
     support::until_waiting(&watcher, 1).await;
@@ -83,9 +88,9 @@ async fn a_publication_and_a_record_of_one_version_wait_for_each_other() {
         answered: Some(DbTime::from_seconds(7)),
         ..row.status
     };
-    let recorded = records.record_status(dependency(0), &status).await;
+    let recorded = records.set(dependency(0), status.clone()).await;
     recorded.expect("it is recorded");
-    let read = records.dependency(dependency(0)).await;
+    let read = records.read(dependency(0)).await;
     assert_eq!(read.expect("it reads").expect("a row").status, status);
     records.commit().await.expect("it commits");
     let held = publishing.await.expect("it goes on").expect("the row");
@@ -127,7 +132,7 @@ async fn what_a_session_holds_goes_with_it_and_nothing_begins_on_one_that_has_en
 
     // A transaction that failed ends its session.
     let mut tx = second.begin().await.expect("a transaction");
-    let absent = tx.insert_dependency_alert(&absent()).await;
+    let absent = tx.insert(&absent()).await;
     assert!(
         matches!(absent, Err(StoreError::Integrity(_))),
         "{absent:?}"
@@ -234,7 +239,7 @@ async fn the_monitors_progress_never_goes_back() {
         MonitorStep::Stalled(later),
         MonitorStep::Logged(7),
     ] {
-        tx.advance_monitor(step).await.expect("it advances");
+        tx.set(TheMonitor, step).await.expect("it advances");
     }
     let most = Some(Duration::from_secs(5));
     let row = tx.lock_monitor(Some(LockMode::Update), most).await;
@@ -262,8 +267,10 @@ async fn versions_are_listed_by_class_a_page_at_a_time() {
             after,
             ..Page::first(2)
         };
-        let found = snapshot.dependencies(&[Class::Lost, Class::Blocked], &page);
-        let found = found.await.expect("it reads");
+        let found = snapshot
+            .list(&InClasses([Class::Lost, Class::Blocked].to_vec()), &page)
+            .await
+            .expect("it reads");
         let objects = found.items.iter().map(|row| row.dependency.object.clone());
         pages.push(objects.collect::<Vec<_>>());
         after = found.items.last().map(|row| row.id);

@@ -1,7 +1,7 @@
 //! A fragment's head says in which layer the fragment is now.
 
 use bronzeward_core::revision::EtagToken;
-use bronzeward_engine::ports::store::{Guard, ReleaseWrites, Store, StoreTx, Written};
+use bronzeward_engine::ports::store::{Guard, HeadMove, Save, Store, StoreTx, Written};
 use bronzeward_words::Layer;
 use bronzeward_words::id::{FragmentId, FragmentRevisionId, HeadId, RevisionId};
 use tokio_postgres::Client;
@@ -41,7 +41,15 @@ async fn a_fragments_head_moves_to_the_layer_of_its_new_revision_and_keeps_it_on
     for (revision, layer_of) in [moved, (None, None)] {
         let mut tx = store.begin().await.expect("a transaction");
         let (token, always) = (EtagToken::from_bits(1), Guard::new());
-        let advanced = tx.advance_head(head, &always, revision, layer_of, token);
+        let advanced = tx.save(
+            head,
+            &always,
+            HeadMove {
+                revision,
+                layer: layer_of,
+                token,
+            },
+        );
         assert_eq!(advanced.await, Ok(Written::Written));
         tx.commit().await.expect("a commit");
         assert_eq!(layer(&client).await, "cluster");

@@ -6,7 +6,7 @@ use std::time::Duration;
 use bronzeward_core::fence::Generation;
 use bronzeward_core::problem::Problem;
 use bronzeward_core::time::Span;
-use bronzeward_engine::ports::store::{LockMode, Locks, Store, StoreTx};
+use bronzeward_engine::ports::store::{Lock, LockMode, Locks, Store, StoreTx};
 use bronzeward_engine::release::job;
 use bronzeward_engine::release::job::NotOwned;
 use bronzeward_engine::tx::Failure;
@@ -161,7 +161,7 @@ async fn a_lease_is_extended_while_its_release_is_written_and_the_installation_i
     writes.lock_installation(share).await.expect("a lock");
     // What a foreign key does to the job's row.
     let referred = BTreeSet::from([owned.operation]);
-    let held = writes.lock_operations(&referred, Some(LockMode::KeyShare));
+    let held = writes.lock_rows(&referred, Some(LockMode::KeyShare));
     held.await.expect("a lock");
     let mut changes = worker.store().begin().await.expect("a transaction");
     let change = tokio::spawn(async move {

@@ -5,7 +5,7 @@
 
 use super::Monitor;
 use super::record::why;
-use crate::ports::store::{DependencyReads, DependencyWrites, LockMode, MonitorStep};
+use crate::ports::store::{DependencyReads, LockMode, MonitorStep, Set, TheMonitor};
 use crate::ports::{Alert, AlertSink};
 use crate::tx::{Failure, Kind, transact};
 use crate::world::World;
@@ -53,7 +53,7 @@ impl<W: World> Monitor<W> {
             let (tx, _) = tx.lock_monitor(LockMode::Update, most).await?;
             let mut open = tx.open();
             let step = MonitorStep::Logged(last);
-            open.rows().advance_monitor(step).await?;
+            open.rows().set(TheMonitor, step).await?;
             open.done(full)
         });
         Ok(ended.await?.into_inner())

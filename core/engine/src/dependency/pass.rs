@@ -12,7 +12,7 @@ use crate::ingestion::unless;
 use crate::ports::Timer;
 use crate::ports::provider::DependencyMetadata;
 use crate::ports::store::{
-    DependencyReads, DependencyRow, DependencySession, Page, Paged, Sessions, Snapshot, Store,
+    DependencyRow, DependencySession, InClasses, List, Page, Paged, Sessions, Snapshot, Store,
     StoreError,
 };
 use crate::world::{RawSession, World};
@@ -103,7 +103,7 @@ impl<W: World> Monitor<W> {
             after,
             ..Page::first(PAGE)
         };
-        let found = snapshot.dependencies(&[], &page).await;
+        let found = snapshot.list(&InClasses(Vec::new()), &page).await;
         snapshot.close().await;
         found
     }

@@ -9,8 +9,8 @@ use bronzeward_words::rules::{Rule, Rules};
 
 use super::Monitor;
 use crate::ports::store::{
-    AlertRow, AlertSubject, Dependency, DependencyAlert, DependencyRow, DependencyWrites, LockMode,
-    MonitorStep, Page, Store, StoreError, StoreTx,
+    AlertRow, AlertSubject, Dependency, DependencyAlert, DependencyRow, DependentsOf, Insert,
+    LockMode, MonitorStep, Page, Set, Store, StoreError, StoreTx, TheMonitor,
 };
 use crate::tx::level::Start;
 use crate::tx::{Abort, Ended, Failure, Kind, OpenTx, Tx, lock_by, transact};
@@ -72,9 +72,9 @@ impl<W: World> Monitor<W> {
             None => false,
         };
         let rows = open.rows();
-        rows.record_status(row.id, &status).await?;
+        rows.set(row.id, status.clone()).await?;
         if let Some(step) = rules.when(Rule::ProgressByVersion, MonitorStep::Recorded(at)) {
-            rows.advance_monitor(step).await?;
+            rows.set(TheMonitor, step).await?;
         }
         open.done(alerted)
     }
@@ -131,7 +131,7 @@ impl<W: World> Monitor<W> {
             },
             releases,
         };
-        rows.insert_dependency_alert(&alert).await?;
+        rows.insert(&alert).await?;
         Ok(true)
     }
 
@@ -142,7 +142,7 @@ impl<W: World> Monitor<W> {
             let mode = lock_by(&self.db.rules(), Rule::MonitorLocked, LockMode::Update);
             let (tx, _) = tx.lock_monitor(mode, most).await?;
             let (mut open, at) = self.opened(tx).await?;
-            open.rows().advance_monitor(MonitorStep::Passed(at)).await?;
+            open.rows().set(TheMonitor, MonitorStep::Passed(at)).await?;
             open.done::<_, ()>(())
         });
         ended.await.is_ok()
@@ -160,7 +160,7 @@ async fn dependents<T: StoreTx>(
             after: all.last().copied(),
             ..Page::first(u16::MAX)
         };
-        let found = rows.dependents(of, &page).await?;
+        let found = rows.list(&DependentsOf(of.clone()), &page).await?;
         all.extend(found.items);
         if !found.more {
             return Ok(all);

@@ -8,8 +8,8 @@ use bronzeward_words::rules::Rule;
 use super::Monitor;
 use super::record::why;
 use crate::ports::store::{
-    AlertRow, DependencyAlert, DependencyReads, DependencyWrites, LockMode, MonitorStep,
-    PrincipalReads, RequestReads, Snapshot, Store, StoreError,
+    AlertRow, DependencyAlert, DependencyReads, Insert, LockMode, MonitorStep, RequestReads, Set,
+    Snapshot, Store, StoreError, TheMonitor,
 };
 use crate::tx::{Failure, Kind, lock_by, transact};
 use crate::world::World;
@@ -77,8 +77,8 @@ impl<W: World> Monitor<W> {
                 },
                 releases: BTreeSet::new(),
             };
-            rows.insert_dependency_alert(&alert).await?;
-            rows.advance_monitor(MonitorStep::Stalled(at)).await?;
+            rows.insert(&alert).await?;
+            rows.set(TheMonitor, MonitorStep::Stalled(at)).await?;
             open.done(())
         });
         ended.await.map(|_| ())

@@ -26,8 +26,8 @@ use crate::draft::{moved, unmoved};
 use crate::ingestion::ownership::writable;
 use crate::ingestion::start::{foreign_machine, unknown};
 use crate::ports::store::{
-    Authorship, DraftWrites, EntryKind, EntryOfDraft, LockMode, NewAssignment, NewProfile, Select,
-    StoreError, StoreTx, Written,
+    Authorship, DraftChange, EntriesOf, EntryKind, EntryOfDraft, HeadsNamed, LockMode,
+    NewAssignment, NewProfile, OperationOf, Save, Select, Set, StoreError, StoreTx, Written,
 };
 use crate::principal::actor::held_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
@@ -71,7 +71,7 @@ impl Minted {
                     content: content.clone(),
                     written,
                 };
-                rows.insert_profile(&new).await
+                rows.insert(&new).await
             }
             Proposal::Assignment(machine, content) => {
                 let new = NewAssignment {
@@ -80,7 +80,7 @@ impl Minted {
                     content: content.clone(),
                     written,
                 };
-                rows.insert_assignment(&new).await
+                rows.insert(&new).await
             }
             Proposal::RemoveFragment(_)
             | Proposal::RemoveProfile(_)
@@ -179,9 +179,9 @@ impl Aim {
         let Proposal::Profile(_, content) = proposal else {
             return Ok(pins);
         };
-        let ids = content.fragments.iter().copied().collect();
-        let cluster = rows.draft(self.draft).await?.map(|row| row.cluster);
-        for row in rows.fragment_revisions(&ids).await? {
+        let ids: BTreeSet<_> = content.fragments.iter().copied().collect();
+        let cluster = rows.read(self.draft).await?.map(|row| row.cluster);
+        for row in rows.find(&ids).await? {
             if Some(row.cluster) == cluster {
                 self.fragments.insert(row.name.to_string());
                 let (name, layer) = (row.name, row.layer);
@@ -226,7 +226,7 @@ impl<T: StoreTx> Under<T> {
         aim: &Aim,
     ) -> Result<Self, Abort<Problem>> {
         let missing = || Problem::not_found("No such draft.");
-        let draft = tx.peek().draft(aim.draft).await?.ok_or_else(missing)?;
+        let draft = tx.peek().read(aim.draft).await?.ok_or_else(missing)?;
         let own = BTreeSet::from([aim.subject.clone()]);
         let mut modes = BTreeMap::new();
         for (kind, subjects, mode) in [
@@ -237,7 +237,11 @@ impl<T: StoreTx> Under<T> {
             let Some(kind) = kind.filter(|_| !subjects.is_empty()) else {
                 continue;
             };
-            for head in tx.peek().heads_of(draft.cluster, kind, subjects).await? {
+            for head in tx
+                .peek()
+                .find(&HeadsNamed(draft.cluster, kind, subjects.clone()))
+                .await?
+            {
                 modes.insert(head.id, Some(mode));
             }
         }
@@ -254,10 +258,10 @@ impl<T: StoreTx> Under<T> {
         let (tx, heads) = tx.lock_heads(&modes).await?;
         let (mut tx, row) = tx.lock_draft(aim.draft, LockMode::Update).await?;
         let row = row.ok_or_else(missing)?;
-        let active = tx.peek().active_publication(aim.draft).await?;
+        let active = tx.peek().read(OperationOf::Draft(aim.draft)).await?;
         let if_match = aim.if_match.map(Precondition::IfMatch);
         writable(rules, &row, active, if_match)?;
-        let entries = tx.peek().draft_entries(aim.draft).await?;
+        let entries = tx.peek().find(&EntriesOf(aim.draft)).await?;
         Ok(Self {
             tx,
             draft: row,
@@ -359,11 +363,11 @@ impl<T: StoreTx> Under<T> {
                 standings.insert(name, standing);
             }
         }
-        let current = standings
+        let current: BTreeSet<_> = standings
             .values()
             .filter_map(|one| one.revision())
             .collect();
-        let rows = self.tx.peek().fragment_revisions(&current).await?;
+        let rows = self.tx.peek().find(&current).await?;
         let layers: BTreeMap<_, _> = rows.iter().map(|row| (row.id, row.layer)).collect();
         for (name, standing) in standings {
             let layer = standing.revision().and_then(|of| layers.get(&of).copied());
@@ -463,11 +467,11 @@ impl<W: World> Requests<'_, W> {
             base,
             revision,
         };
-        acts.rows().set_draft_entry(draft, &entry).await?;
+        acts.rows().set(draft, entry.clone()).await?;
         let guard = unmoved(&rules, &row);
         let advanced = acts
             .rows()
-            .advance_draft(draft, &guard, minted.token)
+            .save(draft, &guard, DraftChange::advance(minted.token))
             .await?;
         if advanced == Written::Stale {
             return Err(moved().into());

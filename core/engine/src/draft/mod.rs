@@ -12,8 +12,8 @@ use bronzeward_words::id::{ClusterId, DraftId, OperationId};
 use bronzeward_words::rules::{Rule, Rules};
 
 use crate::ports::store::{
-    Condition, DraftReads, DraftWrites, EntryOfDraft, Guard, InventoryReads, LockMode, NewDraft,
-    Written,
+    Condition, DraftChange, EntriesOf, EntryOfDraft, Find, Guard, InsertWith, LockMode, NewDraft,
+    OperationOf, Read, Save, Written,
 };
 use crate::principal::actor::held_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
@@ -36,7 +36,7 @@ impl<W: World> Requests<'_, W> {
             admitted,
             Some(LockMode::Share),
             async |mut tx, installation| {
-                if tx.peek().cluster(cluster).await?.is_none() {
+                if tx.peek().read(cluster).await?.is_none() {
                     let problem = Problem::not_found("No such cluster.");
                     return Err(problem.naming("cluster", cluster).into());
                 }
@@ -51,7 +51,7 @@ impl<W: World> Requests<'_, W> {
                 let rules = self.db.rules();
                 let tx = held_actor(&rules, tx, admitted).await?;
                 let (mut acts, at) = tx.open().lock_acts(&rules).await?;
-                acts.rows().insert_draft(&new, at).await?;
+                acts.rows().insert_with(&new, &at).await?;
                 let rendered = render(
                     &DraftRow {
                         id,
@@ -92,14 +92,19 @@ impl<W: World> Requests<'_, W> {
             async |tx, _installation| {
                 let (mut tx, row) = tx.lock_draft(draft, LockMode::Update).await?;
                 let row = row.ok_or_else(|| Problem::not_found("No such draft."))?;
-                let active = tx.peek().active_publication(draft).await?;
+                let active = tx.peek().read(OperationOf::Draft(draft)).await?;
                 editable(&rules, &row, active, if_match.as_ref())?;
                 let mut open = held_actor(&rules, tx, admitted).await?.open();
                 let guard = unmoved(&rules, &row);
-                if open.rows().discard_draft(draft, &guard, token).await? == Written::Stale {
+                if open
+                    .rows()
+                    .save(draft, &guard, DraftChange::discard(token))
+                    .await?
+                    == Written::Stale
+                {
                     return Err(moved().into());
                 }
-                let entries = open.rows().draft_entries(draft).await?;
+                let entries = open.rows().find(&EntriesOf(draft)).await?;
                 let mut row = row.into_row();
                 row.state = DraftStateRow::Discarded;
                 row.etag = Etag::new(row.etag.revision.next(), token);

@@ -13,8 +13,9 @@ use crate::draft::{moved, unmoved};
 use crate::principal::actor::held_actor;
 
 use crate::ports::store::{
-    Authorship, DraftReads, DraftWrites, EntryKind, EntryOfDraft, LockMode, NewProfile, Page,
-    ProfileRevisionRow, SourceReads, StoreError, StoreTx, Written,
+    Authorship, DraftChange, EntriesOf, EntryKind, EntryOfDraft, Find, HeadsOf, List, LockMode,
+    NewProfile, Page, ProfileRevisionRow, Read, RevisionsOf, Save, Set, StoreError, StoreReads,
+    StoreTx, Written,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
 use crate::rows::{DraftRow, HeadRow};
@@ -36,25 +37,27 @@ pub(crate) struct Renewal {
 }
 
 /// The cluster's published profiles.
-async fn published<R: SourceReads>(
+async fn published<R: StoreReads>(
     rows: &mut R,
     cluster: ClusterId,
 ) -> Result<Vec<ProfileRevisionRow>, StoreError> {
     let mut current = BTreeSet::new();
     let mut page = Page::first(500);
     loop {
-        let next = rows.heads(HeadKind::Profile, Some(cluster), &page).await?;
+        let next = rows
+            .list(&HeadsOf(HeadKind::Profile, Some(cluster)), &page)
+            .await?;
         page.after = next.items.last().map(|head| head.id);
         let heads = next.items.iter();
         current.extend(heads.filter_map(|head| head.revision.and_then(profile)));
         if !next.more {
-            return rows.profile_revisions(&current).await;
+            return rows.find(&current).await;
         }
     }
 }
 
 /// Every revision of a fragment that a pin may name: published, or proposed by any draft.
-pub(crate) async fn revisions<R: SourceReads>(
+pub(crate) async fn revisions<R: StoreReads>(
     rows: &mut R,
     head: Option<&HeadRow>,
 ) -> Result<BTreeSet<FragmentRevisionId>, StoreError> {
@@ -64,7 +67,7 @@ pub(crate) async fn revisions<R: SourceReads>(
     };
     let mut page = Page::first(500);
     loop {
-        let next = rows.revisions_of(head, &page).await?;
+        let next = rows.list(&RevisionsOf(head.clone()), &page).await?;
         page.after = next.items.last().copied();
         all.extend(next.items.into_iter().filter_map(fragment));
         if !next.more {
@@ -74,7 +77,7 @@ pub(crate) async fn revisions<R: SourceReads>(
 }
 
 /// The names of the published profiles that pin one of the revisions, to be locked.
-pub(crate) async fn pinning<R: SourceReads>(
+pub(crate) async fn pinning<R: StoreReads>(
     rows: &mut R,
     cluster: ClusterId,
     pins: &BTreeSet<FragmentRevisionId>,
@@ -101,9 +104,9 @@ pub(crate) async fn due<T: StoreTx>(
         }
     }
     bases.extend(under.proposed_profiles());
-    let standing = bases.keys().copied().collect();
+    let standing: BTreeSet<_> = bases.keys().copied().collect();
     let mut renewals = Vec::new();
-    for row in under.tx.peek().profile_revisions(&standing).await? {
+    for row in under.tx.peek().find(&standing).await? {
         let pins = row.content.fragments.iter();
         let fragments = pins
             .map(|pin| *successors.get(pin).unwrap_or(pin))
@@ -134,14 +137,14 @@ pub(crate) async fn write<T: StoreTx>(
             content: renewal.content,
             written,
         };
-        rows.insert_profile(&new).await?;
+        rows.insert(&new).await?;
         let entry = EntryOfDraft {
             kind: EntryKind::Profile,
             subject: new.name.to_string(),
             base: renewal.base,
             revision: Some(RevisionId::Profile(new.id)),
         };
-        rows.set_draft_entry(written.draft, &entry).await?;
+        rows.set(written.draft, entry.clone()).await?;
         entries.push(entry);
     }
     Ok(entries)
@@ -174,17 +177,17 @@ impl<W: World> Requests<'_, W> {
                 };
                 let mut names = BTreeMap::new();
                 let mut profiles = Vec::new();
-                if let Some(row) = tx.peek().draft(draft).await? {
-                    let entries = tx.peek().draft_entries(draft).await?;
+                if let Some(row) = tx.peek().read(draft).await? {
+                    let entries = tx.peek().find(&EntriesOf(draft)).await?;
                     let proposed = entries.iter().filter_map(|entry| entry.revision);
-                    let proposed = proposed.filter_map(profile).collect();
+                    let proposed: BTreeSet<_> = proposed.filter_map(profile).collect();
                     profiles = published(tx.peek(), row.cluster).await?;
-                    profiles.extend(tx.peek().profile_revisions(&proposed).await?);
+                    profiles.extend(tx.peek().find(&proposed).await?);
                     aim.profiles = profiles.iter().map(|row| row.name.to_string()).collect();
                     let pinned = profiles
                         .iter()
                         .flat_map(|row| row.content.fragments.clone());
-                    for row in tx.peek().fragment_revisions(&pinned.collect()).await? {
+                    for row in tx.peek().find(&pinned.collect::<BTreeSet<_>>()).await? {
                         aim.fragments.insert(row.name.to_string());
                         names.insert(row.id, row.name.to_string());
                     }
@@ -225,12 +228,17 @@ impl<W: World> Requests<'_, W> {
                 let guard = unmoved(&rules, &row);
                 let mut row = row.into_row();
                 if renewed {
-                    if acts.rows().advance_draft(draft, &guard, token).await? == Written::Stale {
+                    if acts
+                        .rows()
+                        .save(draft, &guard, DraftChange::advance(token))
+                        .await?
+                        == Written::Stale
+                    {
                         return Err(moved().into());
                     }
                     row.etag = Etag::new(row.etag.revision.next(), token);
                 }
-                let entries = acts.rows().draft_entries(draft).await?;
+                let entries = acts.rows().find(&EntriesOf(draft)).await?;
                 Ok(Settled {
                     acts,
                     rendered: render(&row, &entries),

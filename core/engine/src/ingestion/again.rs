@@ -35,7 +35,7 @@ async fn known<S: StoreReads>(
     reads: &mut S,
     machine: MachineId,
 ) -> Result<Option<Known>, StoreError> {
-    let row = reads.machine(machine).await?;
+    let row = reads.read(machine).await?;
     let Some(applied) = row.and_then(|row| row.state.applied) else {
         return Ok(None);
     };
@@ -47,7 +47,7 @@ async fn known<S: StoreReads>(
         return Ok(None);
     }
     let base = covered.facts.import_base;
-    let Some(row) = reads.import_base(base).await? else {
+    let Some(row) = reads.read(base).await? else {
         return Ok(None);
     };
     // What was sent is the release's own text; what was adopted is the import's.

@@ -24,9 +24,10 @@ use crate::ingestion::start::Issued;
 use crate::lease::Beat;
 use crate::ports::provider::Ciphertext;
 use crate::ports::store::{
-    Authorship, ClaimEnd, ClaimReads, ClaimWrites, DraftReads, DraftWrites, EntryKind,
-    EntryOfDraft, JobEnd, JobWrites, LockMode, Locks, NewImportBase, ReferenceRow, RequestReads,
-    Select, Snapshot, SourceWrites, Store, StoreTx, TimelineWrites, Written,
+    Authorship, ClaimChange, DraftChange, EntryKind, EntryOfDraft, Insert, InsertWith, JobEnd,
+    LockMode, Locks, NewImportBase, NewReferences, OperationChange, OperationOf, Read,
+    ReferenceRow, RequestReads, Save, Select, Set, Snapshot, Store, StoreTx, TimelineWrites,
+    Written,
 };
 use crate::tx::level::{Before, Claims, Start};
 use crate::tx::{Abort, Failure, Kind, OpenTx, Refusal, Tx, lock_by, transact};
@@ -141,12 +142,20 @@ impl Owned {
             let until = extended.common().lease_until;
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
-            if rows.extend_claim(self.claim, &guard, until).await? == Written::Stale {
+            if rows
+                .save(self.claim, &guard, ClaimChange::extend(until))
+                .await?
+                == Written::Stale
+            {
                 return Err(ClaimRefusal::Ended.into());
             }
             if let Some(operation) = self.operation {
                 let moved = rows
-                    .own_job(operation, &running(), &self.fence, until)
+                    .save(
+                        operation,
+                        &running(),
+                        OperationChange::own(&self.fence, until),
+                    )
                     .await?;
                 if moved == Written::Stale {
                     return Err(ClaimRefusal::Ended.into());
@@ -182,7 +191,7 @@ impl Owned {
         let Ok(mut snapshot) = db.store().snapshot().await else {
             return false;
         };
-        let found = snapshot.claim(self.claim).await;
+        let found = snapshot.read(self.claim).await;
         snapshot.close().await;
         let found = found.ok().flatten();
         found.is_some_and(|(claim, _)| {
@@ -232,7 +241,7 @@ impl Owned {
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
             let written = rows
-                .stage_claim(self.claim, &guard, payload, digest)
+                .save(self.claim, &guard, ClaimChange::stage(payload, digest))
                 .await?;
             if written == Written::Stale {
                 return Err(ClaimRefusal::Ended.into());
@@ -262,7 +271,7 @@ impl Owned {
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
             let ended = rows
-                .end_claim(self.claim, &guard, ClaimEnd::Abandoned)
+                .save(self.claim, &guard, ClaimChange::abandon())
                 .await?;
             if ended == Written::Stale {
                 return Err(ClaimRefusal::Ended.into());
@@ -322,10 +331,10 @@ impl Owned {
             .await?;
         let (mut tx, draft) = tx.lock_draft(target.bound.draft, LockMode::Update).await?;
         let draft = draft.ok_or(Unwritten::Claim(ClaimRefusal::Ended))?;
-        let active = tx.rows().active_publication(draft.id).await?;
+        let active = tx.rows().read(OperationOf::Draft(draft.id)).await?;
         let bound = Precondition::Bound(target.bound.revision);
         writable(&rules, &draft, active, Some(bound)).map_err(Unwritten::Draft)?;
-        let at = tx.rows().now().await?;
+        let at = tx.rows().clock().await?;
         let new = NewImportBase {
             id,
             machine: target.machine,
@@ -342,18 +351,26 @@ impl Owned {
         };
         let revision = RevisionId::ImportBase(id);
         let rows = tx.rows();
-        rows.insert_import_base(&new, &envelope.sanitized).await?;
-        rows.insert_references(revision, draft.cluster, &references(envelope))
-            .await?;
+        rows.insert_with(&new, &envelope.sanitized).await?;
+        rows.insert(&NewReferences {
+            revision,
+            cluster: draft.cluster,
+            rows: references(envelope),
+        })
+        .await?;
         let entry = EntryOfDraft {
             kind: EntryKind::ImportBase,
             subject: target.machine.to_string(),
             base: None,
             revision: Some(revision),
         };
-        rows.set_draft_entry(draft.id, &entry).await?;
+        rows.set(draft.id, entry.clone()).await?;
         let advanced = rows
-            .advance_draft(draft.id, &unmoved(&rules, &draft), token)
+            .save(
+                draft.id,
+                &unmoved(&rules, &draft),
+                DraftChange::advance(token),
+            )
             .await?;
         if advanced == Written::Stale {
             return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
@@ -374,14 +391,18 @@ impl Owned {
         let guard = owned(&rules, &self.fence, epoch);
         let rows = open.rows();
         let released = rows
-            .end_claim(self.claim, &guard, ClaimEnd::Released(&envelope.taken))
+            .save(self.claim, &guard, ClaimChange::release(&envelope.taken))
             .await?;
         if released == Written::Stale {
             return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
         }
         if let Some(operation) = self.operation {
             let end = JobEnd::Ingested(id);
-            if rows.finish_job(operation, &running(), &end).await? == Written::Stale {
+            if rows
+                .save(operation, &running(), OperationChange::finish(&end))
+                .await?
+                == Written::Stale
+            {
                 return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
             }
             let ingested = Event::Ingested { import_base: id };

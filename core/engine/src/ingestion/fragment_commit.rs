@@ -25,9 +25,9 @@ use crate::draft::{moved, unmoved};
 use crate::ingestion::commit::{Owned, references};
 use crate::ingestion::ownership::{claim_of, owned, superseded, unended, writable};
 use crate::ports::store::{
-    Authorship, ClaimEnd, ClaimReads, ClaimWrites, DraftReads, DraftWrites, EntryKind,
-    EntryOfDraft, IdempotencyRecord, LockMode, NewClaim, NewFragment, RequestReads, SourceReads,
-    SourceWrites, Written,
+    Authorship, ClaimChange, ClaimOfKey, DraftChange, EntryKind, EntryOfDraft, Find, HeadsNamed,
+    IdempotencyRecord, Insert, InsertWith, LockMode, NewClaim, NewFragment, NewReferences,
+    OperationOf, Read, RequestKey, Save, Set, Written,
 };
 use crate::principal::actor::held_actor;
 use crate::request::{
@@ -158,7 +158,7 @@ impl<W: World> Requests<'_, W> {
         };
         let read = EpochRead::from(&*installation);
         let refuse = |problem| (NotClaimed::Problem(problem), read);
-        let record = tx.peek().idempotency_record(principal, &admitted.key);
+        let record = tx.peek().read(RequestKey(principal, admitted.key.clone()));
         if let Some(record) = record.await? {
             return Err((NotClaimed::Found(Box::new(record)), read).into());
         }
@@ -170,13 +170,16 @@ impl<W: World> Requests<'_, W> {
         if !self.db.admits(installation.epoch) {
             return Err(refuse(superseded()).into());
         }
-        let live = tx.peek().claim_of_key(principal, &admitted.key).await?;
+        let live = tx
+            .peek()
+            .read(ClaimOfKey(principal, admitted.key.clone()))
+            .await?;
         let (mut tx, row) = tx.lock_draft(draft, LockMode::Share).await?;
         let Some(row) = row else {
             let problem = Problem::not_found("No such draft.");
             return Err(refuse(problem).into());
         };
-        let active = tx.peek().active_publication(draft).await?;
+        let active = tx.peek().read(OperationOf::Draft(draft)).await?;
         let if_match = if_match.map(Precondition::IfMatch);
         writable(&rules, &row, active, if_match).map_err(refuse)?;
         let claims = live.into_iter().collect();
@@ -193,14 +196,14 @@ impl<W: World> Requests<'_, W> {
             }
             let rows = open.rows();
             let ended = rows
-                .end_claim(held.id, &unended(), ClaimEnd::Abandoned)
+                .save(held.id, &unended(), ClaimChange::abandon())
                 .await?;
             // One that ended meanwhile is as good.
             let (Written::Written | Written::Stale) = ended;
         }
         let times = (at, at + timers.lease, at + timers.absolute_expiry);
         let new = entry_claim(admitted, issued, draft, row.cluster, times);
-        open.rows().insert_claim(&new).await?;
+        open.rows().insert(&new).await?;
         open.done(row.cluster)
     }
 
@@ -253,10 +256,12 @@ impl<W: World> Requests<'_, W> {
             profiles: BTreeSet::new(),
         };
         let mut former = BTreeSet::new();
-        if let Some(row) = tx.peek().draft(draft).await? {
+        if let Some(row) = tx.peek().read(draft).await? {
             let own = BTreeSet::from([aim.subject.clone()]);
-            let heads = tx.peek().heads_of(row.cluster, HeadKind::Fragment, &own);
-            let heads = heads.await?;
+            let heads = tx
+                .peek()
+                .find(&HeadsNamed(row.cluster, HeadKind::Fragment, own))
+                .await?;
             former = renewals::revisions(tx.peek(), heads.first()).await?;
             aim.profiles = renewals::pinning(tx.peek(), row.cluster, &former).await?;
         }
@@ -295,29 +300,36 @@ impl<W: World> Requests<'_, W> {
         };
         let revision = RevisionId::Fragment(id);
         let rows = acts.rows();
-        rows.insert_fragment(&new, &write.envelope.sanitized)
-            .await?;
-        rows.insert_references(revision, row.cluster, &references(write.envelope))
-            .await?;
+        rows.insert_with(&new, &write.envelope.sanitized).await?;
+        rows.insert(&NewReferences {
+            revision,
+            cluster: row.cluster,
+            rows: references(write.envelope),
+        })
+        .await?;
         let entry = EntryOfDraft {
             kind: EntryKind::Fragment,
             subject: aim.subject,
             base,
             revision: Some(revision),
         };
-        rows.set_draft_entry(draft, &entry).await?;
+        rows.set(draft, entry.clone()).await?;
         let renewed = renewals::write(rows, renewals, new.written, || self.db.mint()).await?;
         let guard = unmoved(&rules, &row);
-        if rows.advance_draft(draft, &guard, token).await? == Written::Stale {
+        if rows
+            .save(draft, &guard, DraftChange::advance(token))
+            .await?
+            == Written::Stale
+        {
             return Err(moved().into());
         }
         let guard = owned(&rules, &claimed.fence, installation.epoch);
         let released = acts
             .rows()
-            .end_claim(
+            .save(
                 claimed.claim,
                 &guard,
-                ClaimEnd::Released(&write.envelope.taken),
+                ClaimChange::release(&write.envelope.taken),
             )
             .await?;
         if released == Written::Stale {
@@ -363,7 +375,7 @@ impl<W: World> Requests<'_, W> {
             let guard = owned(&rules, &claimed.fence, installation.epoch);
             let ended = acts
                 .rows()
-                .end_claim(claimed.claim, &guard, ClaimEnd::Abandoned)
+                .save(claimed.claim, &guard, ClaimChange::abandon())
                 .await?;
             if ended == Written::Stale {
                 return Err(lost().into());

@@ -21,8 +21,8 @@ use super::pipeline::provider;
 use crate::decide::Memory;
 use crate::ports::provider::{DependencyMetadata, Failure, IngestionSecrets};
 use crate::ports::store::{
-    ClaimReads, DraftReads, EntryKind, InventoryReads, Outcome, ReferenceRow, ReleaseReads,
-    SourceReads, StoreError,
+    EntriesOf, EntryKind, Find, HeadsNamed, Outcome, ProvenanceOf, Read, ReferenceFilter,
+    ReferenceRow, SourceReads, StoreError,
 };
 use crate::world::{RawSnapshot, World};
 use bronzeward_words::HeadKind;
@@ -71,9 +71,11 @@ impl<W: World> Memory for OfCluster<'_, W> {
         if all.is_empty() {
             return Ok(nothing);
         }
-        let rows = self
-            .ingester
-            .read(async |reads| reads.references_of_digests(self.cluster, &all).await);
+        let rows = self.ingester.read(async |reads| {
+            reads
+                .find(&ReferenceFilter::Digests(self.cluster, all.clone()))
+                .await
+        });
         let known = self.known(rows.await?).await?;
         let of = |own: &BTreeSet<[u8; 32]>| {
             let found = own.iter().filter_map(|digest| known.get(digest));
@@ -95,7 +97,7 @@ impl<W: World> OfCluster<'_, W> {
             .read(async |reads| {
                 let mut guessed = BTreeSet::new();
                 for claim in claims {
-                    let claim = reads.claim(claim).await?;
+                    let claim = reads.read(claim).await?;
                     let taken = claim.and_then(|(claim, _)| claim.taken).unwrap_or_default();
                     let like = taken
                         .into_iter()
@@ -177,7 +179,7 @@ async fn proposed<W: World>(
     let Some(draft) = draft else {
         return Ok(None);
     };
-    let entries = reads.draft_entries(draft).await?;
+    let entries = reads.find(&EntriesOf(draft)).await?;
     let mut own = entries
         .into_iter()
         .filter(|entry| entry.kind == kind && entry.subject == subject);
@@ -194,13 +196,15 @@ async fn fragment<W: World>(
     let mut revision = proposed::<W>(reads, draft, EntryKind::Fragment, &subject).await?;
     if revision.is_none() {
         let names = BTreeSet::from([subject]);
-        let heads = reads.heads_of(cluster, HeadKind::Fragment, &names).await?;
+        let heads = reads
+            .find(&HeadsNamed(cluster, HeadKind::Fragment, names.clone()))
+            .await?;
         revision = heads.into_iter().find_map(|head| head.revision);
     }
     let Some(RevisionId::Fragment(id)) = revision else {
         return Ok(None);
     };
-    let rows = reads.fragment_revisions(&BTreeSet::from([id])).await?;
+    let rows = reads.find(&BTreeSet::from([id])).await?;
     let row = rows.into_iter().next();
     Ok(row.map(|row| (Plaintext::new(row.document), row.declarations)))
 }
@@ -216,10 +220,10 @@ async fn machine_before<W: World>(
         Some(RevisionId::ImportBase(id)) => Some(id),
         _ => None,
     };
-    let row = reads.machine(machine).await?;
+    let row = reads.read(machine).await?;
     let state = row.map(|row| row.state).unwrap_or_default();
     if let Some(applied) = state.applied {
-        for row in reads.provenance(applied.release, machine).await? {
+        for row in reads.find(&ProvenanceOf(applied.release, machine)).await? {
             if let (None, Outcome::Output(path)) = (row.member, &row.outcome)
                 && let Ok(path) = Path::parse(path)
             {
@@ -232,11 +236,11 @@ async fn machine_before<W: World>(
         .map(|applied| applied.release)
         .or(state.desired);
     if let (None, Some(release)) = (base, release) {
-        let row = reads.release_machine(release, machine).await?;
+        let row = reads.read((release, machine)).await?;
         base = row.map(|row| row.import_base);
     }
     if let Some(base) = base {
-        let row = reads.import_base(base).await?;
+        let row = reads.read(base).await?;
         before.source = row.map(|row| (Plaintext::new(row.document), row.declarations));
     }
     Ok(before)

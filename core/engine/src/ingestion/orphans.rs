@@ -153,9 +153,9 @@ async fn state<S: Snapshot>(
     for path in paths.difference(&referenced) {
         unreferenced.entry(path.claim).or_default().push(*path);
     }
-    let named = unreferenced.keys().copied().collect();
+    let named: BTreeSet<_> = unreferenced.keys().copied().collect();
     let mut claims = BTreeMap::new();
-    for row in snapshot.claim_rows(&named).await? {
+    for row in snapshot.find(&named).await? {
         let claim = claim_of(&row, None)?;
         let state = IngestionState::parse(&row.state).ok_or(StoreError::Fault)?;
         let record = ClaimRecord {

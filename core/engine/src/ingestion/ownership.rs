@@ -14,7 +14,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{EventKind, IngestionState, Review};
 
 use crate::ports::store::{
-    Condition, Guard, JobEnd, LockMode, NewEntry, StoreError, StoreTx, Written,
+    Condition, Guard, JobEnd, LockMode, NewEntry, OperationChange, OperationOf, StoreError,
+    StoreTx, Written,
 };
 use crate::rows::{ClaimRow, DraftRow, DraftStateRow};
 use crate::tx::level::{InstallationState, Operations};
@@ -25,7 +26,7 @@ pub(super) async fn hold<T: StoreTx>(
     mut tx: Tx<T, InstallationState>,
     ingestion: IngestionId,
 ) -> Result<(Tx<T, Operations>, ClaimRow, Option<OperationId>), Abort<Problem>> {
-    let operation = tx.peek().operation_of_claim(ingestion).await?;
+    let operation = tx.peek().read(OperationOf::Claim(ingestion)).await?;
     let (tx, mut claims) = tx
         .lock_claims(&[ingestion].into(), LockMode::Update)
         .await?;
@@ -127,7 +128,11 @@ pub(crate) async fn fail_operation<T: StoreTx>(
     entry: &NewEntry,
 ) -> Result<(), StoreError> {
     let end = JobEnd::Failed(problem.clone());
-    if rows.finish_job(operation, &running(), &end).await? == Written::Written {
+    if rows
+        .save(operation, &running(), OperationChange::finish(&end))
+        .await?
+        == Written::Written
+    {
         rows.append_event(operation, entry).await?;
     }
     Ok(())

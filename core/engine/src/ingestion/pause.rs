@@ -8,7 +8,7 @@ use bronzeward_words::canonical::Digest;
 use super::commit::{Owned, Run};
 use super::ownership::{event, owned, running};
 use crate::ports::provider::Ciphertext;
-use crate::ports::store::{ClaimWrites, JobWrites, TimelineWrites, Written};
+use crate::ports::store::{ClaimChange, OperationChange, Save, TimelineWrites, Written};
 use crate::tx::{Committed, Kind, transact};
 use crate::world::{Db, World};
 
@@ -44,7 +44,7 @@ impl Owned {
             match leaves {
                 Pausing::Staged(payload, digest) => {
                     let staged = rows
-                        .stage_claim(self.claim, &guard, payload, digest)
+                        .save(self.claim, &guard, ClaimChange::stage(payload, digest))
                         .await?;
                     if staged == Written::Stale {
                         return Err(ClaimRefusal::Ended.into());
@@ -58,12 +58,20 @@ impl Owned {
                 }),
             }
             events.push(Event::Paused { generation });
-            if rows.pause_claim(self.claim, &guard, until).await? == Written::Stale {
+            if rows
+                .save(self.claim, &guard, ClaimChange::pause(until))
+                .await?
+                == Written::Stale
+            {
                 return Err(ClaimRefusal::Ended.into());
             }
             if let Some(operation) = self.operation {
                 let moved = rows
-                    .own_job(operation, &running(), &self.fence, until)
+                    .save(
+                        operation,
+                        &running(),
+                        OperationChange::own(&self.fence, until),
+                    )
                     .await?;
                 if moved == Written::Stale {
                     return Err(ClaimRefusal::Ended.into());

@@ -15,7 +15,7 @@ use super::ownership::{claim_conflict, claim_of, event, running, superseded};
 use super::start::Issued;
 use crate::ingestion::ownership::hold;
 use crate::ports::store::{
-    ClaimReads, ClaimWrites, Condition, Guard, JobWrites, LockMode, Snapshot, Store,
+    ClaimChange, Condition, Guard, LockMode, OperationChange, Read, Save, Snapshot, Store,
     TimelineWrites, Written,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled, unreadable};
@@ -115,7 +115,7 @@ impl<W: World> Requests<'_, W> {
     ) -> Result<(Generation, Option<OperationId>), Refused> {
         let snapshot = self.db.store().snapshot().await;
         let mut snapshot = snapshot.map_err(|_| unreadable())?;
-        let found = snapshot.claim(ingestion).await;
+        let found = snapshot.read(ingestion).await;
         snapshot.close().await;
         let found = found.map_err(|_| unreadable())?;
         let nothing = (Generation::FIRST, None);
@@ -170,12 +170,18 @@ impl<W: World> Requests<'_, W> {
             .when(&rules, Rule::ClaimUnexpired, Condition::Unexpired);
         let (fence, until) = (&claim.fence, claim.lease_until);
         let rows = acts.rows();
-        let taken = rows.take_paused_claim(ingestion, &guard, fence, until, claim.review);
+        let taken = rows.save(
+            ingestion,
+            &guard,
+            ClaimChange::take_paused(fence, until, claim.review),
+        );
         if taken.await? == Written::Stale {
             let problem = Problem::conflict("The ingestion changed hands.");
             return Err(problem.into());
         }
-        let own = rows.own_job(operation, &running(), fence, until).await?;
+        let own = rows
+            .save(operation, &running(), OperationChange::own(fence, until))
+            .await?;
         if own == Written::Stale {
             let problem = Problem::conflict("The ingestion's operation has ended.");
             return Err(problem.into());

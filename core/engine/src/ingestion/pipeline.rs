@@ -20,7 +20,7 @@ use super::memory::{OfCluster, Subject};
 use super::{Ingester, refusal};
 use crate::decide::decide_knowing;
 use crate::ports::provider::{Creation, Failure, IngestionSecrets, KeyedDigest};
-use crate::ports::store::{ReferenceRow, SourceReads};
+use crate::ports::store::{Find, ReferenceFilter, ReferenceRow};
 use crate::world::World;
 
 /// What the author says of an input, beside its text.
@@ -222,8 +222,13 @@ impl<W: World> Ingester<W> {
             return Ok(kept);
         }
         let names: BTreeSet<Name> = declarations.references.keys().cloned().collect();
-        let rows = self.read(async |reads| reads.references_named(cluster, &names).await);
-        let rows = rows.await?;
+        let rows = self
+            .read(async |reads| {
+                reads
+                    .find(&ReferenceFilter::Named(cluster, names.clone()))
+                    .await
+            })
+            .await?;
         for (name, declared) in &declarations.references {
             let matches = |row: &&ReferenceRow| {
                 row.name == *name

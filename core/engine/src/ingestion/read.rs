@@ -15,7 +15,7 @@ use crate::ports::node::{
     Asked, NodeCode, NodeReader, NotUsable, ReadFailure, Unread, UnreadClass,
 };
 use crate::ports::provider::{Failure, IngestionSecrets};
-use crate::ports::store::{InventoryReads, Snapshot, Store};
+use crate::ports::store::{Read, Snapshot, Store};
 use crate::talos_access;
 use crate::world::World;
 
@@ -99,7 +99,7 @@ impl<W: World> Ingester<W> {
     async fn target(&self, machine: MachineId) -> Result<Target, Stop> {
         let unreadable = |_| Stop::Left("the database is unavailable");
         let mut snapshot = self.db.store().snapshot().await.map_err(unreadable)?;
-        let row = snapshot.machine(machine).await;
+        let row = snapshot.read(machine).await;
         snapshot.close().await;
         let row = row.map_err(unreadable)?;
         let row = row.ok_or(Stop::Left("the machine is unknown"))?;

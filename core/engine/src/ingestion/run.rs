@@ -21,7 +21,7 @@ use crate::ingestion::pause::Pausing;
 use crate::ingestion::start::Issued;
 use crate::ports::Tasks;
 use crate::ports::provider::{Ciphertext, IngestionSecrets};
-use crate::ports::store::{ClaimReads, JobReads, Snapshot, Store};
+use crate::ports::store::{Read, Snapshot, Store};
 use crate::rows::{ClaimRow, OperationRow};
 use crate::tx::Failure;
 use crate::world::World;
@@ -173,9 +173,9 @@ impl<W: World> Ingester<W> {
     pub(super) async fn whole(&self, owned: Owned) -> Result<Whole, Stop> {
         let unreadable = |_| Stop::Left("the database is unavailable");
         let mut snapshot = self.db.store().snapshot().await.map_err(unreadable)?;
-        let claim = snapshot.claim(owned.claim).await;
+        let claim = snapshot.read(owned.claim).await;
         let operation = match owned.operation {
-            Some(operation) => snapshot.operation(operation).await,
+            Some(operation) => snapshot.read(operation).await,
             None => Ok(None),
         };
         snapshot.close().await;
@@ -193,7 +193,7 @@ impl<W: World> Ingester<W> {
         ingestion: IngestionId,
     ) -> Result<Option<Owned>, crate::ports::store::StoreError> {
         let mut snapshot = self.db.store().snapshot().await?;
-        let found = snapshot.claim(ingestion).await;
+        let found = snapshot.read(ingestion).await;
         snapshot.close().await;
         Ok(found?.and_then(|(claim, operation)| {
             let own = claim.state == "resumed" && claim.fence.owner == self.db.process().owner;

@@ -24,8 +24,8 @@ use crate::ingestion::ownership::{
     superseded, unended, writable,
 };
 use crate::ports::store::{
-    ClaimEnd, ClaimReads, ClaimWrites, Condition, DraftReads, Guard, JobReads, JobWrites, LockMode,
-    NewClaim, NewJob, NewWork, Select, TimelineWrites, Written,
+    ClaimChange, Condition, DriftOf, Find, Guard, Insert, LockMode, NewClaim, NewJob, NewWork,
+    OperationChange, OperationOf, Read, Save, Select, TimelineWrites, Unended, Written,
 };
 use crate::principal::actor::held_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
@@ -167,13 +167,17 @@ impl<W: World> Requests<'_, W> {
             .ok_or_else(|| unknown("machine", start.machine))?;
         let (mut tx, draft) = tx.lock_draft(start.draft, LockMode::Share).await?;
         let draft = draft.ok_or_else(|| unknown("draft", start.draft))?;
-        let active = tx.peek().active_publication(start.draft).await?;
+        let active = tx.peek().read(OperationOf::Draft(start.draft)).await?;
         let if_match = start.if_match.map(Precondition::IfMatch);
         writable(&rules, &draft, active, if_match)?;
         if machine.cluster != draft.cluster {
             return Err(foreign_machine(start.machine).into());
         }
-        let open_drift = tx.peek().open_drift_revision(start.machine).await?;
+        let open_drift = tx
+            .peek()
+            .read(DriftOf(start.machine))
+            .await?
+            .map(|drift| drift.revision);
         let drift = open_drift.filter(|_| start.kind == IngestionKind::DriftAdoption);
         if start.kind == IngestionKind::DriftAdoption && drift.is_none() {
             let problem = Problem::conflict("The machine has no open drift record.")
@@ -187,8 +191,9 @@ impl<W: World> Requests<'_, W> {
         };
         let holder = tx
             .peek()
-            .active_ingestion(bound.draft, bound.revision)
-            .await?;
+            .find(&Unended::Ingestion(bound.draft, bound.revision))
+            .await?
+            .pop();
         let holder = holder.and_then(|row| Some((row.id, row.claim?)));
         let claims = holder.iter().map(|(_, claim)| *claim).collect();
         let (tx, mut claims) = tx.lock_claims(&claims, LockMode::Update).await?;
@@ -206,9 +211,7 @@ impl<W: World> Requests<'_, W> {
             let by = By::Signed(admitted.actor.into());
             let entry = event(&ABANDONED, by, installation.epoch, Some(act), at);
             let rows = acts.rows();
-            let ended = rows
-                .end_claim(claim, &unended(), ClaimEnd::Abandoned)
-                .await?;
+            let ended = rows.save(claim, &unended(), ClaimChange::abandon()).await?;
             if ended == Written::Written {
                 fail_operation(rows, operation, &abandoned(), &entry).await?;
             }
@@ -218,7 +221,7 @@ impl<W: World> Requests<'_, W> {
             expires_at: at + timers.absolute_expiry,
             ..claim_at(admitted, start, issued, drift, draft.cluster, at)
         };
-        acts.rows().insert_claim(&claim).await?;
+        acts.rows().insert(&claim).await?;
         let job = NewJob {
             id: issued.operation,
             cluster: draft.cluster,
@@ -232,7 +235,7 @@ impl<W: World> Requests<'_, W> {
             by: admitted.actor.into(),
             epoch: installation.epoch,
         };
-        acts.rows().insert_job(&job, at).await?;
+        acts.rows().insert(&job.row(at)).await?;
         let by = By::Signed(admitted.actor.into());
         let started = event(&Event::Started, by, installation.epoch, Some(act), at);
         acts.rows().append_event(issued.operation, &started).await?;
@@ -256,7 +259,7 @@ impl<W: World> Requests<'_, W> {
             }
             let rows = acts.rows();
             let ended = rows
-                .end_claim(ingestion, &unended(), ClaimEnd::Abandoned)
+                .save(ingestion, &unended(), ClaimChange::abandon())
                 .await?;
             if ended == Written::Stale {
                 let problem = Problem::conflict("The ingestion has ended.");
@@ -326,12 +329,14 @@ impl<W: World> Requests<'_, W> {
                             Condition::Generation(row.fence.generation),
                         );
                     let (fence, until) = (&claim.common.fence, claim.common.lease_until);
-                    let moved = rows.take_over_claim(ingestion, &guard, fence, until);
+                    let moved = rows.save(ingestion, &guard, ClaimChange::take_over(fence, until));
                     if moved.await? == Written::Stale {
                         let problem = Problem::conflict("The ingestion changed hands.");
                         return Err(problem.into());
                     }
-                    let own = rows.own_job(operation, &running(), fence, until).await?;
+                    let own = rows
+                        .save(operation, &running(), OperationChange::own(fence, until))
+                        .await?;
                     if own == Written::Stale {
                         let problem = Problem::conflict("The ingestion's operation has ended.");
                         return Err(problem.into());
@@ -344,7 +349,7 @@ impl<W: World> Requests<'_, W> {
                 }
                 TakenOver::Abandoned(_) => {
                     let ended = rows
-                        .end_claim(ingestion, &unended(), ClaimEnd::Abandoned)
+                        .save(ingestion, &unended(), ClaimChange::abandon())
                         .await?;
                     if ended == Written::Stale {
                         let problem = Problem::conflict("The ingestion has ended.");

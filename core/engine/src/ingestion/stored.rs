@@ -15,7 +15,7 @@ use super::Ingester;
 use super::memory::Subject;
 use super::pipeline::{Material, Said};
 use crate::ingestion::commit::references;
-use crate::ports::store::{ReferenceRow, SourceReads};
+use crate::ports::store::{Find, Read, ReferenceRow};
 use crate::world::World;
 use bronzeward_words::id::RevisionId;
 
@@ -40,10 +40,10 @@ impl<W: World> Ingester<W> {
         let found = self.read(async |reads| {
             Ok(match revision {
                 RevisionId::Fragment(id) => {
-                    let mut rows = reads.fragment_revisions(&BTreeSet::from([id])).await?;
+                    let mut rows = reads.find(&BTreeSet::from([id])).await?;
                     (rows.pop(), None)
                 }
-                RevisionId::ImportBase(id) => (None, reads.import_base(id).await?),
+                RevisionId::ImportBase(id) => (None, reads.read(id).await?),
                 RevisionId::Profile(_) | RevisionId::Assignment(_) => (None, None),
             })
         });

@@ -8,7 +8,8 @@ use bronzeward_words::id::{IngestionId, OperationId};
 
 use crate::ingestion::ownership::{ABANDONED, abandoned, claim_of, event, fail_operation, unended};
 use crate::ports::store::{
-    ClaimEnd, ClaimReads, ClaimWrites, JobReads, LockMode, Snapshot, Store, StoreError, Written,
+    ClaimChange, Find, LiveClaims, LockMode, OperationOf, Read, Save, Snapshot, Store, StoreError,
+    Written,
 };
 use crate::tx::{Kind, transact};
 use crate::world::{Db, World};
@@ -17,10 +18,10 @@ use crate::world::{Db, World};
 /// operation. A claim whose transaction fails is left to the next sweep.
 pub async fn sweep<W: World>(db: &Db<W>) -> Result<usize, StoreError> {
     let mut snapshot = db.store().snapshot().await?;
-    let due = snapshot.due_claims().await;
+    let due = snapshot.find(&LiveClaims::Due).await;
     let mut found = Vec::new();
     for claim in due? {
-        found.push((claim, snapshot.operation_of_claim(claim).await?));
+        found.push((claim, snapshot.read(OperationOf::Claim(claim)).await?));
     }
     snapshot.close().await;
     let mut written = 0;
@@ -49,9 +50,7 @@ async fn sweep_one<W: World>(
             return Err(().into());
         }
         let rows = open.rows();
-        let ended = rows
-            .end_claim(claim, &unended(), ClaimEnd::Abandoned)
-            .await?;
+        let ended = rows.save(claim, &unended(), ClaimChange::abandon()).await?;
         if ended == Written::Stale {
             return Err(().into());
         }

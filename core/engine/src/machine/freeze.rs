@@ -10,7 +10,7 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::id::MachineId;
 
 use crate::plan::scope;
-use crate::ports::store::{FreezeWrites, Frozen, LockMode};
+use crate::ports::store::{Frozen, Insert, LockMode, NewFreeze, NewUnfreeze};
 use crate::principal::actor::standing_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::world::World;
@@ -98,12 +98,18 @@ impl<W: World> Requests<'_, W> {
             };
             let data = match asked {
                 Asked::Freeze(reason) => {
-                    acting.rows().freeze(&fact, reason).await?;
+                    acting
+                        .rows()
+                        .insert(&NewFreeze(fact, reason.map(str::to_owned)))
+                        .await?;
                     let reason = reason.map(str::to_owned);
                     Data::Freeze { reason }
                 }
                 Asked::Unfreeze(reason) => {
-                    acting.rows().unfreeze(&fact, reason).await?;
+                    acting
+                        .rows()
+                        .insert(&NewUnfreeze(fact, reason.to_owned()))
+                        .await?;
                     let reason = reason.to_owned();
                     Data::Unfreeze { reason }
                 }

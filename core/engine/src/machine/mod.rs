@@ -17,8 +17,8 @@ use bronzeward_words::name::MachineName;
 use bronzeward_words::rules::{Rule, Rules};
 
 use crate::ports::store::{
-    ClusterRow, EndpointChange, InventoryReads, InventoryWrites, LockMode, NewCluster, NewMachine,
-    Snapshot, Standing, StandingReads, Store,
+    ClusterRow, EndpointChange, Insert, InsertWith, InventoryReads, LockMode, MachineBy,
+    NewCluster, NewMachine, Read, Set, Snapshot, Standing, StandingReads, Store,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
 use crate::rows::MachineRow;
@@ -66,7 +66,7 @@ impl<W: World> Requests<'_, W> {
                     epoch: installation.epoch,
                 };
                 let (mut acts, at) = tx.open().lock_acts(&self.db.rules()).await?;
-                acts.rows().insert_cluster(&new, at).await?;
+                acts.rows().insert_with(&new, &at).await?;
                 let rendered = render(&ClusterRow {
                     id,
                     name: new.name,
@@ -102,7 +102,7 @@ impl<W: World> Requests<'_, W> {
         let (rules, act) = (self.db.rules(), self.db.mint());
         let outcome = self
             .run(admitted, Some(LockMode::Update), async |mut tx, _| {
-                let row = tx.peek().cluster(cluster).await?;
+                let row = tx.peek().read(cluster).await?;
                 let row = row.ok_or_else(|| Problem::not_found("No such cluster."))?;
                 let imported = tx.peek().imported_into(cluster).await?;
                 if !rules.holds(Rule::ImportedClusterKept, !imported) {
@@ -112,7 +112,7 @@ impl<W: World> Requests<'_, W> {
                     return Err(problem.naming("cluster", cluster).into());
                 }
                 let (mut acts, _) = tx.open().lock_acts(&rules).await?;
-                acts.rows().replace_talos_cluster(cluster, next).await?;
+                acts.rows().set(cluster, next.clone()).await?;
                 let row = ClusterRow {
                     talos_cluster: next.clone(),
                     ..row
@@ -133,7 +133,7 @@ impl<W: World> Requests<'_, W> {
     /// The refusal of a Talos cluster that has a record, naming it.
     async fn recorded_cluster(&self, talos: &TalosClusterId) -> Result<Refused, Refused> {
         let mut snapshot = self.snapshot().await?;
-        let found = snapshot.cluster_by_talos_id(talos).await;
+        let found = snapshot.read(talos.clone()).await;
         snapshot.close().await;
         let words = "The Talos cluster is recorded already.";
         Ok(recorded(words, "cluster", found.ok().flatten()))
@@ -155,7 +155,7 @@ impl<W: World> Requests<'_, W> {
                 admitted,
                 Some(LockMode::Share),
                 async |mut tx, installation| {
-                    let cluster = tx.peek().cluster(input.cluster).await?;
+                    let cluster = tx.peek().read(input.cluster).await?;
                     let cluster = cluster.ok_or_else(|| {
                         Problem::not_found("No such cluster.").naming("cluster", input.cluster)
                     })?;
@@ -172,7 +172,7 @@ impl<W: World> Requests<'_, W> {
                         epoch: installation.epoch,
                     };
                     let (mut acts, at) = tx.open().lock_acts(&self.db.rules()).await?;
-                    acts.rows().insert_machine(&new, at).await?;
+                    acts.rows().insert_with(&new, &at).await?;
                     let row = MachineRow {
                         id,
                         cluster: new.cluster,
@@ -207,7 +207,7 @@ impl<W: World> Requests<'_, W> {
             },
             Err(NotDone::Unique(_)) => {
                 let mut snapshot = self.snapshot().await?;
-                let found = snapshot.machine_by_key(&input.key).await;
+                let found = snapshot.read(MachineBy::Key(input.key.clone())).await;
                 snapshot.close().await;
                 Err(recorded(
                     "The identity key is recorded already.",
@@ -255,7 +255,7 @@ impl<W: World> Requests<'_, W> {
                 act: act.id,
                 at: acting.decided.at,
             };
-            acting.rows().change_endpoint(&change).await?;
+            acting.rows().insert(&change).await?;
             row.endpoint = next;
             row.timeline = revision;
             let standing = acting.rows().standings(&[machine]).await?.remove(&machine);

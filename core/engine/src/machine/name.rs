@@ -9,9 +9,7 @@ use bronzeward_words::id::MachineId;
 use bronzeward_words::name::MachineName;
 
 use crate::ports::node::NodeObservation;
-use crate::ports::store::{
-    InventoryReads, InventoryWrites, LockMode, Snapshot, Standing, StandingReads,
-};
+use crate::ports::store::{LockMode, MachineBy, Read, Set, Snapshot, Standing, StandingReads};
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::rows::MachineRow;
 use crate::timeline::Log;
@@ -49,7 +47,7 @@ impl<W: World> Requests<'_, W> {
             let mut row = row.into_row();
             let epoch = installation.epoch;
             let mut acting = self.acting(tx.open(), admitted, epoch, &act).await?;
-            acting.rows().name_machine(machine, next).await?;
+            acting.rows().set(machine, next.clone()).await?;
             let data = Data::NameChange {
                 from: row.name.replace(next.clone()),
                 to: next.clone(),
@@ -62,7 +60,7 @@ impl<W: World> Requests<'_, W> {
         match outcome.await {
             Err(NotDone::Unique(TAKEN)) => {
                 let mut snapshot = self.snapshot().await?;
-                let row = snapshot.machine(machine).await.ok().flatten();
+                let row = snapshot.read(machine).await.ok().flatten();
                 snapshot.close().await;
                 let row = row.ok_or_else(|| Problem::not_found("No such machine."))?;
                 Err(self.name_taken(row.cluster, next).await?)
@@ -78,7 +76,7 @@ impl<W: World> Requests<'_, W> {
         name: &MachineName,
     ) -> Result<Refused, Refused> {
         let mut snapshot = self.snapshot().await?;
-        let found = snapshot.machine_by_name(cluster, name).await;
+        let found = snapshot.read(MachineBy::Name(cluster, name.clone())).await;
         snapshot.close().await;
         let words = "Another machine of the cluster has the name.";
         Ok(super::recorded(words, "machine", found.ok().flatten()))
@@ -109,11 +107,14 @@ pub(crate) async fn take_hostname<W: World>(
             talos_cluster: row.talos_cluster,
         };
         let free = row.name.is_none() && identity.mismatch(&recorded).is_none();
-        let other = open.rows().machine_by_name(row.cluster, name).await?;
+        let other = open
+            .rows()
+            .read(MachineBy::Name(row.cluster, name.clone()))
+            .await?;
         if !free || other.is_some() {
             return Err(Unnamed::NotIts.into());
         }
-        open.rows().name_machine(machine, name).await?;
+        open.rows().set(machine, name.clone()).await?;
         let data = Data::NameChange {
             from: None,
             to: name.clone(),

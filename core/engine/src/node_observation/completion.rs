@@ -33,7 +33,7 @@ pub(crate) async fn record_completion<T: StoreTx>(
         at,
         values: values.clone(),
     };
-    open.rows().insert_observation(&observation).await?;
+    open.rows().insert(&observation).await?;
     Ok(observation)
 }
 

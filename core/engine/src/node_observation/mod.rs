@@ -28,7 +28,7 @@ use crate::machine::name::take_hostname;
 use crate::ports::Alert;
 use crate::ports::node::{Asked, NodeObservation, NodeReader, ReadLimits};
 use crate::ports::provider::ExecutorSecrets;
-use crate::ports::store::{LockMode, StoreTx};
+use crate::ports::store::{AssignmentOf, LockMode, StoreTx};
 use crate::rows::{MachineRow, OperationRow};
 use crate::talos_access;
 pub use crate::talos_access::Accessed;
@@ -244,7 +244,7 @@ impl<W: World> Observer<W> {
         };
         let log = Log::new(open.rows(), machine.id, &controller, at);
         let basis = log.about(wanted.plan).append(&data).await?;
-        let assignment = open.rows().assignment_at(machine.id).await?;
+        let assignment = open.rows().read(AssignmentOf(machine.id)).await?;
         let publication = wanted.purpose == Purpose::Publication;
         let started = Started {
             id: wanted.id,
@@ -260,7 +260,7 @@ impl<W: World> Observer<W> {
             assignment,
             baseline: machine.state.applied.map(|applied| applied.baseline),
         };
-        open.rows().insert_observation_start(&started).await?;
+        open.rows().insert(&started).await?;
         let begun = Begun {
             cluster: machine.cluster,
             asked: wanted.asked.with_hostname(machine.name.is_none()),

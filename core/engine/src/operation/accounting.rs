@@ -17,8 +17,8 @@ use bronzeward_words::id::{AttemptId, MachineId, ObservationId, OperationId};
 use crate::operation::scene::{held, hold_machine_of, no_operation};
 use crate::plan::without_execution;
 use crate::ports::store::{
-    EntryRow, JobReads, LockMode, NewAccounting, OperationExtras, OperationReads, OperationWrites,
-    StoreError, StoreReads,
+    EntryRow, Insert, LockMode, NewAccounting, OperationExtras, OperationReads, Read, StoreError,
+    StoreReads,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::rows::OperationRow;
@@ -94,7 +94,7 @@ impl<W: World> Requests<'_, W> {
                 act: act.id,
                 at: acting.decided.at,
             };
-            acting.rows().insert_accounting(&accounting).await?;
+            acting.rows().insert(&accounting).await?;
             let data = Data::Accounting {
                 attempt: Some((input.operation, input.attempt)),
                 start: input.start,
@@ -104,7 +104,7 @@ impl<W: World> Requests<'_, W> {
             let entry = acting.entry(&data).about(common.plan);
             let (_, entry) = acting.append(machine.id, entry).await?;
             let rows = acting.rows();
-            let operation = rows.operation(input.operation).await?;
+            let operation = rows.read(input.operation).await?;
             let mut extras = rows.operation_extras(&[input.operation]).await?;
             let accounted = Accounted {
                 operation: operation.ok_or(StoreError::Fault)?,
@@ -133,8 +133,8 @@ async fn facts<T: StoreReads>(
     input: &AccountingInput,
     attempt: &Attempt,
 ) -> Result<Option<Recorded>, StoreError> {
-    let start = rows.observation(input.start).await?;
-    let end = rows.observation(input.end).await?;
+    let start = rows.read(input.start).await?;
+    let end = rows.read(input.end).await?;
     let ours = |seen: &Observation| seen.started.machine == machine;
     let (Some(start), Some(end)) = (start.filter(ours), end.filter(ours)) else {
         return Ok(None);

@@ -20,7 +20,7 @@ use crate::operation::adoption::{
 use crate::operation::refusal::tell;
 use crate::ports::node::Asked;
 use crate::ports::renderer::{RenderError, Renderer};
-use crate::ports::store::{Snapshot, SourceReads, Store};
+use crate::ports::store::{Read, Snapshot, Store};
 use crate::tx::Failure;
 use crate::world::World;
 
@@ -113,7 +113,7 @@ impl<W: World> Controller<W> {
         compared.encoded = Some(digest);
         let unread = |_| Stop::Later("the database was lost");
         let mut snapshot = self.parts.db.store().snapshot().await.map_err(unread)?;
-        let base = snapshot.import_base(import_base).await;
+        let base = snapshot.read(import_base).await;
         snapshot.close().await;
         let Some(base) = base.map_err(unread)? else {
             return Ok(Some(compared));

@@ -28,8 +28,9 @@ use crate::operation::scene::{Last, scene};
 use crate::plan::applied;
 use crate::ports::Alert;
 use crate::ports::store::{
-    AdoptionReads, Condition, EntryRow, Guard, LockMode, NewAdoption, ObservationReads, PlanRow,
-    PlanWrites, SourceReads, StoreError, StoreReads, StoreTx, Written,
+    Condition, EntryRow, Find, Guard, LastObservation, LastRefusal, LockMode, NewAdoption,
+    ObservedAfter, OperationOf, PlanChange, PlanRow, Read, Save, StoreError, StoreReads, StoreTx,
+    Written,
 };
 use crate::rows::MachineRow;
 use crate::timeline::Log;
@@ -96,19 +97,19 @@ async fn adopted<W: World>(
     };
     let (machine, installation, now) = (scene.machine.clone(), scene.installation, scene.now);
     let reads = scene.open.rows();
-    let existing = reads.operation_of_plan(id).await?;
-    let scope_holder = reads.scope_holder(machine.id).await?;
+    let existing = reads.read(OperationOf::Plan(id)).await?;
+    let scope_holder = reads.read(OperationOf::Scope(machine.id)).await?;
     // The store orders by read start; another order is the decision's to make.
     let one = rules.enforced(Rule::AdoptionHighestBasis) && rules.enforced(Rule::BasisIsReadStart);
     let observations = match one {
         true => reads
-            .highest_observation(machine.id)
+            .read(LastObservation::Any(machine.id))
             .await?
             .into_iter()
             .collect(),
         false => {
             reads
-                .observations_after(machine.id, TimelineRevision(0))
+                .find(&ObservedAfter(machine.id, TimelineRevision(0)))
                 .await?
         }
     };
@@ -116,9 +117,7 @@ async fn adopted<W: World>(
     let binding = plan.binding().clone();
     let encoded = compared.and_then(|it| Some((it.observation, it.encoded?)));
     let imported = match (encoded, binding.terms) {
-        (Some(_), Terms::Adopt(Adopt { import_base, .. })) => {
-            reads.import_base(import_base).await?
-        }
+        (Some(_), Terms::Adopt(Adopt { import_base, .. })) => reads.read(import_base).await?,
         _ => None,
     };
     let imported = imported.and_then(|base| base.canonical_digest);
@@ -193,11 +192,15 @@ async fn write<R: Rules, T: StoreTx>(
         closed: record.drift.map(|drift| (drift, closed)),
         at: record.now,
     };
-    rows.insert_adoption(&new).await?;
+    rows.insert(&new).await?;
     let before = record.plan.revision().0;
     let plan = AnyPlan::Committed(record.plan.commit(&adopted.admission, operation));
     let guard = Guard::new().when(rules, Rule::RevisionUnchanged, Condition::Revision(before));
-    if rows.write_plan_state(&plan, &guard).await? == Written::Stale {
+    if rows
+        .save(plan.binding().id, &guard, PlanChange::to(&plan))
+        .await?
+        == Written::Stale
+    {
         return Err(AdoptionRefused::NotAdoptable.into());
     }
     let by = Controller::owning(&record.fence);
@@ -270,7 +273,7 @@ pub async fn record_refusal<W: World>(
             differs: compared.filter(|_| on_digest).map(|it| it.places.clone()),
         };
         let seen = match on_digest {
-            true => open.rows().highest_observation(machine).await?,
+            true => open.rows().read(LastObservation::Any(machine)).await?,
             false => None,
         };
         let process = db.process();
@@ -310,7 +313,13 @@ pub async fn end_refused<W: World>(db: &Db<W>, plan: PlanId) -> Result<(), Failu
         let before = plan.revision().0;
         let plan = AnyPlan::Revoked(plan.refuse());
         let guard = Guard::new().when(&rules, Rule::RevisionUnchanged, Condition::Revision(before));
-        if scene.open.rows().write_plan_state(&plan, &guard).await? == Written::Stale {
+        if scene
+            .open
+            .rows()
+            .save(plan.binding().id, &guard, PlanChange::to(&plan))
+            .await?
+            == Written::Stale
+        {
             return Err(().into());
         }
         scene.open.done(())
@@ -347,7 +356,7 @@ pub async fn refusals<S: StoreReads>(
         };
         if plan.state().by == RevokedBy::Refusal {
             let (id, machine) = (plan.binding().id, plan.binding().machine);
-            let refusal = snapshot.last_refusal(machine, id).await?;
+            let refusal = snapshot.read(LastRefusal(machine, id)).await?;
             found.extend(refusal.map(|entry| (id, entry)));
         }
     }

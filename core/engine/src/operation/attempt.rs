@@ -13,7 +13,7 @@ use bronzeward_words::rules::Rule;
 use crate::operation::scene::{
     Evidence, Last, Owned, Refused, Scene, facts, own_move, scene, unowned,
 };
-use crate::ports::store::{ObservationReads, OperationWrites, Written};
+use crate::ports::store::{Find, InsertWith, ObservedAfter, OperationChange, Save, Written};
 use crate::timeline::Log;
 use crate::tx::level::Start;
 use crate::tx::{Abort, Committed, Ended, Failure, Kind, Tx, transact};
@@ -56,14 +56,17 @@ async fn recorded<W: World>(
     let guard = own_move(&rules, Rule::AttemptByOwner, &owned.fence, epoch, from);
     let rows = scene.open.rows();
     let moved = rows
-        .move_operation(owned.operation, &guard, OperationState::Sending)
+        .save(
+            owned.operation,
+            &guard,
+            OperationChange::to(OperationState::Sending),
+        )
         .await?;
     if moved == Written::Stale {
         return Err(Refused::NotOwner.into());
     }
     let attempt = recorded.attempt();
-    rows.insert_attempt(attempt, evidence.check.revision)
-        .await?;
+    rows.insert_with(attempt, &evidence.check.revision).await?;
     let mut log = Log::owned(rows, owned, epoch, at);
     let data = Data::Attempt {
         operation: owned.operation,
@@ -124,7 +127,7 @@ async fn admit<W: World>(
     let recorded = scene
         .open
         .rows()
-        .observations_after(owned.machine, basis)
+        .find(&ObservedAfter(owned.machine, basis))
         .await?;
     let (operation, marks) = scene.held.as_ref().ok_or(Refused::Gone)?;
     let common = operation.common();

@@ -25,7 +25,7 @@ use crate::operation::scene::{Evidence, Owned, Refused, whole};
 use crate::operation::takeover::take_over_lapsed;
 use crate::operation::verdict::{Judged, judge};
 use crate::ports::node::{ApplyAnswer, Asked, NodeWriter};
-use crate::ports::store::{JobReads, PlanReads, Snapshot, Store, StoreError};
+use crate::ports::store::{Read, Snapshot, Store, StoreError};
 use crate::ports::{Notifier, Timer, Wake};
 use crate::rows::OperationRow;
 use crate::tx::Failure;
@@ -305,7 +305,7 @@ impl<W: World> Controller<W> {
     async fn binding(&self, plan: bronzeward_words::id::PlanId) -> Result<Arc<Binding>, Stop> {
         let store = self.parts.db.store();
         let mut snapshot = store.snapshot().await.map_err(unread)?;
-        let row = snapshot.plan(plan).await;
+        let row = snapshot.read(plan).await;
         snapshot.close().await;
         let row = row.map_err(unread)?.ok_or(Stop::Later("no such plan"))?;
         Ok(Arc::clone(row.plan.binding()))
@@ -315,7 +315,7 @@ impl<W: World> Controller<W> {
     async fn operation(&self, owned: &Owned) -> Result<Option<Operation>, Stop> {
         let store = self.parts.db.store();
         let mut snapshot = store.snapshot().await.map_err(unread)?;
-        let read = match snapshot.operation(owned.operation).await {
+        let read = match snapshot.read(owned.operation).await {
             Ok(Some(row)) => whole(&mut snapshot, &row).await,
             Ok(None) => Ok(None),
             Err(error) => Err(error),

@@ -9,7 +9,7 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::id::OperationId;
 
 use crate::operation::scene::{Refused, unowned};
-use crate::ports::store::{LockMode, OperationWrites};
+use crate::ports::store::{CheckRecord, Insert, LockMode};
 use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
@@ -53,7 +53,9 @@ pub async fn record_check<W: World>(
             artifact: checked.artifact,
         };
         let of = operation.map(|(operation, _)| operation);
-        open.rows().insert_check(&check, binding, of).await?;
+        open.rows()
+            .insert(&CheckRecord::of(&check, binding, of))
+            .await?;
         open.done(check)
     })
     .await?;

@@ -15,9 +15,10 @@ use bronzeward_words::rules::Rule;
 
 use crate::operation::scene::{Evidence, Last, Owned, Refused, Scene, facts, scene, unowned};
 use crate::ports::store::{
-    AdoptionReads, Condition, ContinuationReads, Guard, ObservationReads, OperationReads,
-    OperationWrites, PlanWrites, Written,
+    Condition, ContinuationReads, Find, Guard, Insert, ObservedAfter, OperationOf, PlanChange,
+    Read, Save, Written,
 };
+use crate::rows::OperationRow;
 use crate::timeline::Log;
 use crate::tx::level::Start;
 use crate::tx::{Abort, Ended, Failure, Kind, Tx, transact};
@@ -76,11 +77,16 @@ async fn committed<W: World>(
         },
     );
     let rows = scene.open.rows();
-    rows.insert_operation(&committed.common, epoch).await?;
+    rows.insert(&OperationRow::committed(&committed.common, epoch))
+        .await?;
     let before = approved.revision().0;
     let guard = Guard::new().when(&rules, Rule::RevisionUnchanged, Condition::Revision(before));
     let after = AnyPlan::Committed(approved.commit(&admission, id));
-    if rows.write_plan_state(&after, &guard).await? == Written::Stale {
+    if rows
+        .save(after.binding().id, &guard, PlanChange::to(&after))
+        .await?
+        == Written::Stale
+    {
         return Err(Refused::Gone.into());
     }
     let owned = Owned {
@@ -123,13 +129,13 @@ async fn admit<W: World>(
         )
     };
     let rows = scene.open.rows();
-    let existing = rows.operation_of_plan(plan).await?;
-    let scope_holder = rows.scope_holder(machine).await?;
-    let rollout_holder = rows.rollout_holder(cluster).await?;
+    let existing = rows.read(OperationOf::Plan(plan)).await?;
+    let scope_holder = rows.read(OperationOf::Scope(machine)).await?;
+    let rollout_holder = rows.read(OperationOf::Rollout(cluster)).await?;
     // After the holder: an operation that ends between the two reads is seen by one of them.
     let failures = rows.earlier_failures(&BTreeSet::from([release])).await?;
     let basis = evidence.observation.started.basis;
-    let recorded = rows.observations_after(machine, basis).await?;
+    let recorded = rows.find(&ObservedAfter(machine, basis)).await?;
     let stage = Stage::Commitment {
         existing,
         scope_holder,

@@ -10,7 +10,7 @@ use super::Controller;
 use crate::operation::lease::beat;
 use crate::operation::scene::Owned;
 use crate::ports::Timer;
-use crate::ports::store::{OperationReads, Snapshot, Store, StoreError};
+use crate::ports::store::{Find, Snapshot, Store, StoreError, Unended};
 use crate::rows::OperationRow;
 use crate::world::World;
 
@@ -42,7 +42,7 @@ impl<W: World> Controller<W> {
 
     async fn waiting(&self) -> Result<Vec<Owned>, StoreError> {
         let mut snapshot = self.parts.db.store().snapshot().await?;
-        let open = snapshot.open_operations().await;
+        let open = snapshot.find(&Unended::OfPlans).await;
         snapshot.close().await;
         Ok(open?.iter().filter_map(|row| self.kept(row)).collect())
     }

@@ -9,7 +9,9 @@ use bronzeward_words::rules::Rule;
 
 use crate::lease::Beat;
 use crate::operation::scene::{Owned, Refused};
-use crate::ports::store::{Condition, Guard, LockMode, OperationWrites, RequestReads, Written};
+use crate::ports::store::{
+    Condition, Guard, LockMode, OperationChange, RequestReads, Save, Written,
+};
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 
@@ -49,7 +51,7 @@ pub async fn extend<W: World>(
         let until = lease_from(now, length);
         let rows = open.rows();
         let written = rows
-            .extend_operation(owned.operation, &guard, until)
+            .save(owned.operation, &guard, OperationChange::extend(until))
             .await?;
         if written == Written::Stale {
             return Err(Refused::NotOwner.into());

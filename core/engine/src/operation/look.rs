@@ -20,7 +20,9 @@ use bronzeward_words::id::{EpochId, MachineId};
 use super::{Controller, Stop};
 use crate::operation::scene::Owned;
 use crate::plan::{applied, scope};
-use crate::ports::store::{PlanRow, Snapshot, Store, StoreError};
+use crate::ports::store::{
+    ApprovedAt, AssignmentOf, DriftOf, PlanRow, Snapshot, Store, StoreError, Unended,
+};
 use crate::rows::OperationRow;
 use crate::world::World;
 
@@ -85,7 +87,7 @@ impl<W: World> Controller<W> {
         let scopes = snapshot.scopes().await?;
         let unaccounted = |scope: &(_, _)| scope.1 == ScopeState::PreRestoreUnaccounted;
         let mut plans = Vec::new();
-        let approved = snapshot.approved_plans(now).await?;
+        let approved = snapshot.find(&ApprovedAt(now)).await?;
         let releases: BTreeSet<_> = approved
             .iter()
             .map(|row| row.plan.binding().release)
@@ -103,7 +105,7 @@ impl<W: World> Controller<W> {
         Ok(Seen {
             now,
             epoch: installation.epoch,
-            operations: snapshot.open_operations().await?,
+            operations: snapshot.find(&Unended::OfPlans).await?,
             unread: self.unread_for_drift(snapshot, now).await?,
             unaccounted: scopes
                 .into_iter()
@@ -134,11 +136,11 @@ impl<W: World> Controller<W> {
         if !binding.terms.kind().sends() || !of_epoch {
             return Ok(of_epoch.then_some(plan));
         }
-        let Some(machine) = snapshot.machine(binding.machine).await? else {
+        let Some(machine) = snapshot.read(binding.machine).await? else {
             return Ok(None);
         };
-        let drift = snapshot.open_drift(machine.id).await?;
-        let scope = scope(&machine, drift.map(|drift| drift.opened));
+        let drift = snapshot.read(DriftOf(machine.id)).await?;
+        let scope = scope(&machine, drift.map(|drift| drift.revision));
         let process = self.parts.db.process();
         let any = AnyPlan::Approved(plan.clone());
         let facts = Facts {
@@ -155,7 +157,7 @@ impl<W: World> Controller<W> {
                 approver_revoked: revoked.is_some(),
             },
             current: Current {
-                assignment: snapshot.assignment_at(machine.id).await?,
+                assignment: snapshot.read(AssignmentOf(machine.id)).await?,
                 desired: machine.state.desired,
                 baseline: applied(&machine).map(|applied| applied.baseline),
             },

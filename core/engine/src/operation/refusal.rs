@@ -16,7 +16,7 @@ use bronzeward_words::rules::Rule;
 use crate::drift;
 use crate::operation::scene::{Evidence, Owned, Refused, own_move, unowned, whole};
 use crate::ports::Alert;
-use crate::ports::store::{LockMode, Marks, OperationWrites, PlanReads, Written};
+use crate::ports::store::{LockMode, MachineOfPlan, Marks, OperationChange, Read, Save, Written};
 use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
@@ -36,7 +36,11 @@ pub async fn record_not_admitted<W: World>(
     let controller = owned.map_or_else(|| unowned(db), |owned| Controller::owning(&owned.fence));
     let committed = transact(db.store(), Kind::Job, async |tx| {
         let (mut tx, installation) = tx.lock_installation(LockMode::Share).await?;
-        let machine = tx.peek().plan_machine(plan).await?.ok_or(Refused::Gone)?;
+        let machine = tx
+            .peek()
+            .read(MachineOfPlan(plan))
+            .await?
+            .ok_or(Refused::Gone)?;
         let (tx, machine) = tx.hold_machine(&rules, machine).await?;
         let operations = owned.iter().map(|owned| owned.operation).collect();
         let (tx, operations) = tx.lock_operations(&operations, LockMode::Update).await?;
@@ -68,7 +72,10 @@ pub async fn record_not_admitted<W: World>(
             let from = OperationState::Committed;
             let guard = own_move(&rules, rule, &owned.fence, epoch, from);
             let to = OperationState::Unresolved;
-            let moved = log.rows.move_operation(owned.operation, &guard, to).await?;
+            let moved = log
+                .rows
+                .save(owned.operation, &guard, OperationChange::to(to))
+                .await?;
             if moved == Written::Written {
                 log.append(&Data::OperationState {
                     operation: owned.operation,

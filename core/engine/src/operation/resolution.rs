@@ -13,7 +13,7 @@ use bronzeward_words::rules::Rules;
 
 use crate::operation::scene::{held, hold_machine_of, no_operation};
 use crate::ports::store::{
-    Condition, EntryRow, Guard, JobReads, LockMode, ObservationReads, OperationWrites, StoreError,
+    Condition, EntryRow, Guard, LastObservation, LockMode, OperationChange, Read, Save, StoreError,
     Written,
 };
 use crate::principal::actor::standing_actor;
@@ -53,7 +53,7 @@ impl<W: World> Requests<'_, W> {
             let (operation, _) = operation.ok_or_else(no_operation)?;
             let plan = operation.common().plan;
             let (unresolved, proof) = resolvable(&rules, operation)?;
-            let seen = open.rows().highest_observation(machine.id).await?;
+            let seen = open.rows().read(LastObservation::Any(machine.id)).await?;
             let act = ActDraft::new(act, Action::OPERATION_RESOLVED)
                 .on(id)
                 .on(machine.id);
@@ -61,7 +61,12 @@ impl<W: World> Requests<'_, W> {
             let _cancelled = unresolved.cancel(proof, machine.timeline.next());
             let (from, to) = (OperationState::Unresolved, OperationState::Cancelled);
             let guard = Guard::new().and(Condition::StateIn(vec![from.as_str()]));
-            if acting.rows().move_operation(id, &guard, to).await? == Written::Stale {
+            if acting
+                .rows()
+                .save(id, &guard, OperationChange::to(to))
+                .await?
+                == Written::Stale
+            {
                 return Err(not_unresolved().into());
             }
             // The evidence relied on: no attempt, and the machine's latest reading.
@@ -75,7 +80,7 @@ impl<W: World> Requests<'_, W> {
             };
             let entry = acting.entry(&data).about(plan);
             let (_, entry) = acting.append(machine.id, entry).await?;
-            let operation = acting.rows().operation(id).await?;
+            let operation = acting.rows().read(id).await?;
             let operation = operation.ok_or(StoreError::Fault)?;
             Ok(acting.settle(render(&Resolved { operation, entry })))
         });

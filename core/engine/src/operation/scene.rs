@@ -18,12 +18,14 @@ use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::recovery::scope::Scope;
 use bronzeward_core::time::DbTime;
+use bronzeward_words::id::HeadId;
 use bronzeward_words::id::{ClusterId, MachineId, OperationId, PlanId};
 use bronzeward_words::rules::{Rule, Rules};
 
 use crate::plan::{applied, assignment_at, scope};
 use crate::ports::store::{
-    Condition, Guard, LockMode, Marks, PlanReads, PlanRow, StoreError, StoreReads, StoreTx,
+    AssignmentOf, AttemptsOf, Condition, DriftOf, Guard, LockMode, MachineOfPlan, Marks, PlanRow,
+    Read, StoreError, StoreReads, StoreTx,
 };
 use crate::rows::{ApprovalRow, MachineRow, OperationRow, PrincipalRow};
 use crate::timeline::Log;
@@ -121,12 +123,20 @@ pub(crate) async fn scene<W: World>(
 ) -> Result<Scene<RawTx<W>>, Abort<Refused>> {
     let rules = db.rules();
     let (mut tx, installation) = tx.lock_installation(LockMode::Share).await?;
-    let machine = tx.peek().plan_machine(plan).await?.ok_or(Refused::Gone)?;
+    let machine = tx
+        .peek()
+        .read(MachineOfPlan(plan))
+        .await?
+        .ok_or(Refused::Gone)?;
     let (mut tx, machine) = tx.hold_machine(&rules, machine).await?;
     let machine = machine.ok_or(Refused::Gone)?;
     // A plan's state, and the approval it rests on, move only under its machine's lock.
-    let row = tx.peek().plan(plan).await?.ok_or(Refused::Gone)?;
-    let head = tx.peek().assignment_head_of(machine.id).await?;
+    let row = tx.peek().read(plan).await?.ok_or(Refused::Gone)?;
+    let head = tx
+        .peek()
+        .read(AssignmentOf(machine.id))
+        .await?
+        .map(|at| HeadId::Assignment(at.head));
     let mode = lock_by(&rules, Rule::AssignmentHeadShared, LockMode::Share);
     let heads: BTreeMap<_, _> = head.map(|head| (head, mode)).into_iter().collect();
     let (tx, heads) = tx.lock_heads(&heads).await?;
@@ -157,7 +167,7 @@ pub(crate) async fn scene<W: World>(
             (open, now, Some(held.ok_or(Refused::Gone)?))
         }
     };
-    let drift = open.rows().open_drift(machine.id).await?;
+    let drift = open.rows().read(DriftOf(machine.id)).await?;
     let machine = machine.into_row();
     Ok(Scene {
         now,
@@ -170,7 +180,7 @@ pub(crate) async fn scene<W: World>(
             .first()
             .and_then(|head| assignment_at(head))
             .map(|(at, _)| at),
-        scope: scope(&machine, drift.map(|drift| drift.opened)),
+        scope: scope(&machine, drift.map(|drift| drift.revision)),
         machine,
         row,
         held,
@@ -188,7 +198,7 @@ pub(crate) async fn hold_machine_of<R: Rules, T: StoreTx>(
     mut tx: Tx<T, InstallationState>,
     operation: OperationId,
 ) -> Result<(Tx<T, Machines>, MachineRow), Abort<Problem>> {
-    let row = tx.peek().operation(operation).await?;
+    let row = tx.peek().read(operation).await?;
     let machine = row.and_then(|row| row.machine.filter(|_| row.plan.is_some()));
     let machine = machine.ok_or_else(no_operation)?;
     let (tx, machine) = tx.hold_machine(rules, machine).await?;
@@ -236,7 +246,7 @@ pub(crate) async fn whole<T: StoreReads>(
         fence,
         // An adoption's operation never had one; a terminal one is no lease's.
         lease_until: row.lease_until.unwrap_or(row.created_at),
-        attempts: rows.attempts(row.id).await?,
+        attempts: rows.find(&AttemptsOf(row.id)).await?,
         since: marks.since,
         created_at: row.created_at,
     };

@@ -18,8 +18,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use crate::ingestion::ownership::superseded;
 use crate::operation::scene::{Owned, Refused, held, hold_machine_of, no_operation, whole};
 use crate::ports::store::{
-    Condition, EntryRow, Guard, JobReads, LockMode, OperationExtras, OperationReads, StoreError,
-    StoreTx, Written,
+    Condition, EntryRow, Guard, LockMode, OperationChange, OperationExtras, OperationReads, Read,
+    StoreError, StoreTx, Written,
 };
 use crate::request::acting::Acting;
 use crate::request::{Admitted, Answer, NotDone, Refused as RequestRefused, Rendered, Requests};
@@ -134,8 +134,12 @@ async fn write<R: Rules, T: StoreTx>(
         guard = guard.when(rules, Rule::TakeoverLapsed, Condition::LeaseLapsed);
     }
     let common = &taken.common;
-    rows.take_operation(common.id, &guard, &common.fence, common.lease_until)
-        .await
+    rows.save(
+        common.id,
+        &guard,
+        OperationChange::take_over(&common.fence, common.lease_until),
+    )
+    .await
 }
 
 /// The transition, and the state's entry where it changed.
@@ -254,7 +258,7 @@ impl<W: World> Requests<'_, W> {
             }
             let entry = asked_for(&mut acting, machine.id, &taken, (from, seen), reason).await?;
             let rows = acting.rows();
-            let operation = rows.operation(id).await?;
+            let operation = rows.read(id).await?;
             let extras = rows.operation_extras(&[id]).await?.remove(&id);
             let taken = TakenOver {
                 operation: operation.ok_or(StoreError::Fault)?,

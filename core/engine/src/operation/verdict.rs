@@ -18,7 +18,10 @@ use crate::drift;
 use crate::operation::scene::{Last, Owned, Refused, Scene, own_move, scene};
 use crate::plan::applied;
 use crate::ports::Alert;
-use crate::ports::store::{ObservationReads, OperationWrites, StoreError, StoreTx, Written};
+use crate::ports::store::{
+    DriftOf, Find, ObservedAfter, OperationChange, Save, Set, StoreError, StoreTx, Written,
+};
+use crate::rows::AppliedRow;
 use crate::timeline::Log;
 use crate::tx::{Abort, Ended, Failure, Kind, Tx, level::Start, transact};
 use crate::world::{Db, RawTx, World};
@@ -60,7 +63,7 @@ async fn judged<W: World>(
     // No reading begun before the last answer, and none before the state, says anything.
     let from = all_accounted_at(&common.attempts).unwrap_or(common.since);
     let rows = scene.open.rows();
-    let observations = rows.observations_after(owned.machine, from).await?;
+    let observations = rows.find(&ObservedAfter(owned.machine, from)).await?;
     let classification = classification(&rules, &scene, &operation, &observations);
     let verdict = match verdict(&scene, operation, marks.outdating, classification) {
         Ok(verdict) => verdict,
@@ -251,10 +254,17 @@ async fn write<W: World>(
     let (id, rows) = (owned.operation, &mut *log.rows);
     let moved = match verdict.outcome {
         Outcome::SafeToRetry => {
-            rows.classify_operation(id, &guard, classified, &owned.fence)
+            rows.save(
+                id,
+                &guard,
+                OperationChange::classify(classified, &owned.fence),
+            )
+            .await?
+        }
+        _ => {
+            rows.save(id, &guard, OperationChange::to(verdict.to))
                 .await?
         }
-        _ => rows.move_operation(id, &guard, verdict.to).await?,
     };
     if moved == Written::Stale {
         return Err(Refused::NotOwner.into());
@@ -296,7 +306,7 @@ async fn apply<T: StoreTx>(
     bound: Option<bronzeward_core::revision::TimelineRevision>,
 ) -> Result<(), StoreError> {
     log.rows
-        .write_applied(log.machine, applied, operation)
+        .set(log.machine, AppliedRow::of(applied, operation))
         .await?;
     log.append(&Data::AppliedChange {
         release: applied.release,
@@ -306,7 +316,7 @@ async fn apply<T: StoreTx>(
         observation,
     })
     .await?;
-    let open = log.rows.drift_record(log.machine).await?;
+    let open = log.rows.read(DriftOf(log.machine)).await?;
     match open.filter(|open| Some(open.revision) == bound) {
         Some(open) => drift::close(log, &open, Resolution::Reverted, Some(observation)).await,
         None => Ok(()),

@@ -18,8 +18,8 @@ use bronzeward_words::rules::Rule;
 use crate::plan::hold::{hold_planned, hold_state, write_state};
 use crate::plan::{involved, scope};
 use crate::ports::store::{
-    LockMode, NewIdentityRevocation, PlanReads, PlanRow, PlanWrites, PrincipalReads,
-    PrincipalWrites, Select, StoreReads,
+    ApprovalRecord, Find, Insert, LockMode, NewHuman, NewIdentityRevocation, PlanReads, PlanRow,
+    PrincipalBy, Read, Select, StoreReads, responsible_human,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::tx::{Abort, lock_by};
@@ -60,7 +60,7 @@ impl<W: World> Requests<'_, W> {
             let (mut tx, machine) = hold_planned(&rules, tx, plan, missing).await?;
             // The plan's state moves only under the machine's lock, so the approval it rests on,
             // and whose it is, stay as they read here.
-            let replaced = tx.peek().plan(plan).await?;
+            let replaced = tx.peek().read(plan).await?;
             let replaced = replaced.as_ref().and_then(|row| row.plan.approval());
             let mut principals = BTreeMap::from([(approver, Some(LockMode::Share))]);
             principals.extend(replaced.map(|by| (by.approver.principal, Some(LockMode::Share))));
@@ -94,7 +94,12 @@ impl<W: World> Requests<'_, W> {
             let before = row.plan.revision();
             let approved = AnyPlan::Approved(approve(&rules, row, approval.clone(), at)?);
             let rows = acting.rows();
-            rows.insert_approval(&approval, machine.id, act.id).await?;
+            rows.insert(&ApprovalRecord {
+                approval: approval.clone(),
+                machine: machine.id,
+                act: act.id,
+            })
+            .await?;
             write_state(&rules, rows, &approved, before).await?;
             let data = Data::Approval {
                 approval: id,
@@ -134,8 +139,10 @@ impl<W: World> Requests<'_, W> {
             let identity = match named {
                 Named::Identity(id) => *id,
                 Named::Human { issuer, subject } => {
-                    tx.peek().ensure_human(minted, issuer, subject).await?;
-                    match tx.peek().human(issuer, subject).await? {
+                    tx.peek()
+                        .insert(&NewHuman::of(minted, issuer, subject))
+                        .await?;
+                    match tx.peek().read(PrincipalBy::human(issuer, subject)).await? {
                         Some(row) => row.id,
                         None => minted,
                     }
@@ -163,7 +170,7 @@ impl<W: World> Requests<'_, W> {
                 act: act.id,
                 at,
             };
-            acting.rows().revoke_identity(&revocation).await?;
+            acting.rows().insert(&revocation).await?;
             // In the order the machines are locked in; every one of them is held.
             for machine in &machines {
                 let Some(plans) = live.get(&machine.id) else {
@@ -203,7 +210,12 @@ where
         return Err(Abort::Store(crate::ports::store::StoreError::Fault));
     };
     let involved = involved(binding.created_by.principal, &origins);
-    let responsible = reads.responsible_humans(&involved).await?;
+    let responsible = reads
+        .find(&involved)
+        .await?
+        .iter()
+        .filter_map(responsible_human)
+        .collect();
     let origins = Origins {
         plan_creator: binding.created_by.principal,
         publisher: origins.publisher,

@@ -8,7 +8,9 @@ use bronzeward_core::revision::Revision;
 use bronzeward_words::id::PlanId;
 use bronzeward_words::rules::{Rule, Rules};
 
-use crate::ports::store::{Condition, Guard, LockMode, PlanRow, StoreTx, Written};
+use crate::ports::store::{
+    Condition, Guard, LockMode, MachineOfPlan, PlanChange, PlanRow, StoreTx, Written,
+};
 use crate::rows::MachineRow;
 use crate::tx::level::{Before, InstallationState, Machines, PlanStates};
 use crate::tx::{Abort, OpenTx, Tx, lock_by};
@@ -20,7 +22,11 @@ pub(crate) async fn hold_planned<R: Rules, T: StoreTx>(
     plan: PlanId,
     missing: impl Fn() -> Problem,
 ) -> Result<(Tx<T, Machines>, MachineRow), Abort<Problem>> {
-    let machine = tx.peek().plan_machine(plan).await?.ok_or_else(&missing)?;
+    let machine = tx
+        .peek()
+        .read(MachineOfPlan(plan))
+        .await?
+        .ok_or_else(&missing)?;
     let (tx, machine) = tx.hold_machine(rules, machine).await?;
     Ok((tx, machine.ok_or_else(missing)?.into_row()))
 }
@@ -35,7 +41,7 @@ pub(crate) async fn hold_state<R: Rules, T: StoreTx, L: Before<PlanStates>>(
     let mode = lock_by(rules, Rule::PlanStateLock, LockMode::Update);
     let (tx, _) = tx.lock_plan_states(&BTreeSet::from([plan]), mode).await?;
     let mut open = tx.open();
-    let row = open.rows().plan(plan).await?.ok_or_else(missing)?;
+    let row = open.rows().read(plan).await?.ok_or_else(missing)?;
     Ok((open, row))
 }
 
@@ -48,7 +54,10 @@ pub(crate) async fn write_state<R: Rules, T: StoreTx>(
 ) -> Result<(), Abort<Problem>> {
     let unmoved = Condition::Revision(before.0);
     let guard = Guard::new().when(rules, Rule::RevisionUnchanged, unmoved);
-    match rows.write_plan_state(plan, &guard).await? {
+    match rows
+        .save(plan.binding().id, &guard, PlanChange::to(plan))
+        .await?
+    {
         Written::Written => Ok(()),
         Written::Stale => Err(Problem::conflict("The plan's state moved.").into()),
     }

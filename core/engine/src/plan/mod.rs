@@ -14,6 +14,7 @@ pub mod withdrawal;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::act::{ActDraft, Action};
+use bronzeward_core::drift::OpenDrift;
 use bronzeward_core::head::AssignmentAt;
 use bronzeward_core::machine::MachineIdentity;
 use bronzeward_core::plan::{
@@ -33,8 +34,8 @@ use bronzeward_words::{AppliedSource, PlanKind};
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
 use crate::ports::store::{
-    Decided, LockMode, OpenDrift, Page, Paged, PlanFilter, PlanReads, PlanRow, PlanWrites,
-    PlannedMachine, PlannedRelease, Snapshot, StoreError, StoreReads,
+    AssignmentOf, Decided, DriftOf, Insert, List, LockMode, Page, Paged, PlanFilter, PlanReads,
+    PlanRecord, PlanRow, PlannedMachine, PlannedRelease, Read, Snapshot, StoreError, StoreReads,
 };
 use crate::principal::actor::held_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, unreadable};
@@ -138,7 +139,11 @@ impl<W: World> Planner<'_, W> {
                 let machine = machine.ok_or_else(|| {
                     Problem::not_found("No such machine.").naming("machine", input.machine)
                 })?;
-                let head = tx.peek().assignment_head_of(input.machine).await?;
+                let head = tx
+                    .peek()
+                    .read(AssignmentOf(input.machine))
+                    .await?
+                    .map(|at| HeadId::Assignment(at.head));
                 let mode = lock_by(&rules, Rule::AssignmentHeadShared, LockMode::Share);
                 let heads: BTreeMap<HeadId, _> = head.map(|id| (id, mode)).into_iter().collect();
                 let (tx, heads) = tx.lock_heads(&heads).await?;
@@ -151,7 +156,7 @@ impl<W: World> Planner<'_, W> {
                     .ok_or_else(|| {
                         Problem::not_found("No such release.").naming("releaseId", input.release)
                     })?;
-                let drift = open.rows().open_drift(input.machine).await?;
+                let drift = open.rows().read(DriftOf(input.machine)).await?;
                 let base = match input.kind.sends() {
                     true => None,
                     false => applied_base(open.rows(), &machine).await?,
@@ -176,7 +181,13 @@ impl<W: World> Planner<'_, W> {
                 let binding = plan.binding().clone();
                 let base = covered.facts.import_base;
                 let rows = acting.rows();
-                rows.insert_plan(&binding, base, &evidence, act.id).await?;
+                rows.insert(&PlanRecord {
+                    binding: binding.clone().into(),
+                    import_base: base,
+                    evidence: evidence.clone(),
+                    act: act.id,
+                })
+                .await?;
                 let data = Data::Plan {
                     plan: id,
                     operation: binding.terms.kind(),
@@ -212,7 +223,7 @@ fn decide<R: Rules>(
         .as_ref()
         .filter(|_| release.cluster == machine.cluster);
     let identity = identity(machine);
-    let scope = scope(machine, drift.map(|drift| drift.opened));
+    let scope = scope(machine, drift.map(|drift| drift.revision));
     let applied = applied(machine);
     let facts = CreateFacts {
         cluster: machine.cluster,
@@ -226,7 +237,7 @@ fn decide<R: Rules>(
         desired: machine.state.desired,
         applied: applied.as_ref(),
         applied_base,
-        drift_digest: drift.map(|drift| drift.observed),
+        drift_digest: drift.map(|drift| drift.observed_digest),
         assignment_head: head.as_ref().and_then(assignment_at),
     };
     match (
@@ -437,15 +448,14 @@ pub async fn plans<S: StoreReads>(
     };
     let mut items = Vec::new();
     loop {
-        let rows = snapshot.plans(&filter, &next).await?;
+        let Paged { items: rows, more } = snapshot.list(&filter, &next).await?;
         let last = rows.last().map(|row| row.plan.binding().id);
-        let full = rows.len() == usize::from(next.limit);
         let read = rows.into_iter().map(|row| row.read_at(now));
         items.extend(read.filter(|row| {
             let state = row.plan.state_name();
             asked.state.as_deref().is_none_or(|asked| asked == state)
         }));
-        if items.len() > usize::from(page.limit) || !full {
+        if items.len() > usize::from(page.limit) || !more {
             return Ok(Paged::from_overfetched(items, page.limit));
         }
         next.after = last;
@@ -458,7 +468,7 @@ pub async fn plan<S: StoreReads>(
     id: PlanId,
 ) -> Result<Option<PlanRow>, StoreError> {
     let now = snapshot.clock().await?;
-    Ok(snapshot.plan(id).await?.map(|row| row.read_at(now)))
+    Ok(snapshot.read(id).await?.map(|row| row.read_at(now)))
 }
 
 /// Every principal an approval's mark looks at.

@@ -19,7 +19,8 @@ use bronzeward_words::name::Name;
 use bronzeward_words::talos::Contract;
 
 use crate::ports::store::{
-    FragmentRevisionRow, PlannedMachine, ReferenceRow, ReleaseSourceRow, StoreError, StoreReads,
+    FragmentRevisionRow, PlannedMachine, ReferenceFilter, ReferenceRow, ReleaseSourceRow,
+    SourcesOf, StoreError, StoreReads,
 };
 use crate::rows::MachineRow;
 use bronzeward_words::id::RevisionId;
@@ -67,7 +68,7 @@ pub async fn read<S: StoreReads>(
     to: ReleaseId,
     kind: PlanKind,
 ) -> Result<Option<Sides>, StoreError> {
-    let Some(row) = snapshot.machine(machine).await? else {
+    let Some(row) = snapshot.read(machine).await? else {
         return Ok(None);
     };
     let Some(release) = snapshot.planned_release(to, machine).await? else {
@@ -159,7 +160,7 @@ async fn imported<S: StoreReads>(
     composition: &Composition,
     digest: ConfigDigest,
 ) -> Result<Known, StoreError> {
-    let base = snapshot.import_base(composition.base).await?;
+    let base = snapshot.read(composition.base).await?;
     let base = base.ok_or(StoreError::Fault)?;
     let encoded = base.canonical_digest.map(ConfigDigest::from_bytes);
     let file = SourceText {
@@ -209,16 +210,16 @@ async fn composed<S: StoreReads>(
         return Ok(composition);
     };
     let assignments = BTreeSet::from([assignment]);
-    let rows = snapshot.assignment_revisions(&assignments).await?;
+    let rows = snapshot.find(&assignments).await?;
     let content = rows.into_iter().next().ok_or(StoreError::Fault)?.content;
-    let heads = snapshot.release_sources(release).await?;
+    let heads = snapshot.find(&SourcesOf(release)).await?;
     for name in &content.profiles {
         if let Some(RevisionId::Profile(revision)) = at(&heads, HeadKind::Profile, name) {
             composition.profiles.insert(name.clone(), revision);
         }
     }
-    let ids = composition.profiles.values().copied().collect();
-    let profiles = snapshot.profile_revisions(&ids).await?;
+    let ids: BTreeSet<_> = composition.profiles.values().copied().collect();
+    let profiles = snapshot.find(&ids).await?;
     let pins: BTreeMap<ProfileRevisionId, Vec<FragmentRevisionId>> = profiles
         .into_iter()
         .map(|row| (row.id, row.content.fragments))
@@ -228,8 +229,8 @@ async fn composed<S: StoreReads>(
         Some(RevisionId::Fragment(revision)) => Some(revision),
         _ => None,
     });
-    let ids = pins.values().flatten().copied().chain(own).collect();
-    let rows = snapshot.fragment_revisions(&ids).await?;
+    let ids: BTreeSet<_> = pins.values().flatten().copied().chain(own).collect();
+    let rows = snapshot.find(&ids).await?;
     composition.fragments = selected(&content, &composition.profiles, &pins, &rows);
     Ok(composition)
 }
@@ -300,7 +301,7 @@ async fn texts<S: StoreReads>(
                 fragments.insert(revision);
             }
             TextId::Base(revision) => {
-                let row = snapshot.import_base(revision).await?;
+                let row = snapshot.read(revision).await?;
                 let row = row.ok_or(StoreError::Fault)?;
                 let text = SourceText {
                     document: row.document,
@@ -310,7 +311,7 @@ async fn texts<S: StoreReads>(
             }
         }
     }
-    for row in snapshot.fragment_revisions(&fragments).await? {
+    for row in snapshot.find(&fragments).await? {
         let text = SourceText {
             document: row.document,
             declarations: row.declarations,
@@ -337,7 +338,9 @@ async fn references<S: StoreReads>(
         return Ok(Vec::new());
     }
     all.extend(current);
-    let rows = snapshot.references_named(cluster, &all).await?;
+    let rows = snapshot
+        .find(&ReferenceFilter::Named(cluster, all.clone()))
+        .await?;
     if let Before::Imported { text, .. } = before {
         for row in &rows {
             let declared = &mut text.declarations.references;

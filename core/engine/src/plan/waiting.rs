@@ -10,7 +10,7 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{MachineId, PlanId};
 
-use crate::ports::store::{PlanRow, Standing, StoreError, StoreReads};
+use crate::ports::store::{EntryInto, PlanRow, Standing, StoreError, StoreReads, Unended};
 use crate::rows::{MachineRow, OperationRow};
 
 /// What is the same for every machine.
@@ -24,11 +24,11 @@ struct Scene {
 impl Scene {
     async fn read<S: StoreReads>(snapshot: &mut S) -> Result<Self, StoreError> {
         let installation = snapshot.installation().await?;
-        let entry = snapshot.recovery_entry(installation.epoch).await?;
+        let entry = snapshot.read(EntryInto(installation.epoch)).await?;
         Ok(Self {
             installation,
             entered: entry.map(|entry| entry.decided.at),
-            open: snapshot.open_operations().await?,
+            open: snapshot.find(&Unended::OfPlans).await?,
         })
     }
 
@@ -94,7 +94,7 @@ pub async fn plans<S: StoreReads>(
     let machines: BTreeSet<_> = live.iter().map(|plan| plan.binding().machine).collect();
     let machines: Vec<_> = machines.into_iter().collect();
     let standings = snapshot.standings(&machines).await?;
-    let machines = snapshot.machines_of(&machines).await?;
+    let machines = snapshot.find(&machines).await?;
     let machines: BTreeMap<_, _> = machines.iter().map(|row| (row.id, row)).collect();
     let sent = live.iter().map(|plan| plan.binding());
     let sent = sent.filter(|bound| matches!(bound.terms, Terms::ApplyConfig(_)));
@@ -116,7 +116,7 @@ pub async fn plans<S: StoreReads>(
         if let Some(release) = newer
             && !published.contains_key(&release)
         {
-            let row = snapshot.release(release).await?;
+            let row = snapshot.read(release).await?;
             published.insert(release, row.map(|row| row.at));
         }
         let standing = standings.get(&machine.id).unwrap_or(&none);

@@ -18,7 +18,7 @@ use bronzeward_words::rules::Rules;
 
 use crate::plan::hold::{hold_planned, hold_state, write_state};
 use crate::ports::store::{
-    LockMode, NewApprovalRevocation, NewCancellation, PlanReads, PlanRow, PlanWrites,
+    Insert, LockMode, NewApprovalRevocation, NewCancellation, PlanRow, Read,
 };
 use crate::principal::actor::standing_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
@@ -40,7 +40,7 @@ impl<W: World> Requests<'_, W> {
             Some(LockMode::Share),
             async |mut tx, installation| {
                 let missing = || Problem::not_found("No such approval.");
-                let given = tx.peek().approval(approval).await?.ok_or_else(missing)?;
+                let given = tx.peek().read(approval).await?.ok_or_else(missing)?;
                 let (tx, machine) = hold_planned(&rules, tx, given.plan, missing).await?;
                 let tx = standing_actor(&rules, tx, admitted).await?;
                 // Waits for a commitment or an attempt that holds the row FOR SHARE.
@@ -69,7 +69,7 @@ impl<W: World> Requests<'_, W> {
                     at: acting.decided.at,
                 };
                 let rows = acting.rows();
-                rows.insert_approval_revocation(&revocation).await?;
+                rows.insert(&revocation).await?;
                 let before = row.plan.revision();
                 let after = revoked(&rules, row, approval, revocation.at);
                 if after.unwritten {
@@ -127,7 +127,7 @@ impl<W: World> Requests<'_, W> {
                 at: acting.decided.at,
             };
             let rows = acting.rows();
-            rows.insert_cancellation(&cancellation).await?;
+            rows.insert(&cancellation).await?;
             // A committed plan's state is the same: the row says that it is cancelled.
             if !matches!(after, AnyPlan::Committed(_)) {
                 write_state(&rules, rows, &after, before).await?;

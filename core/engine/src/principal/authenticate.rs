@@ -14,7 +14,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{CallerKind, Role};
 
 use crate::ports::store::{
-    PrincipalReads, PrincipalWrites, RequestReads, Snapshot, Store, StoreError,
+    DisplayName, Insert, NewHuman, PrincipalBy, Read, RequestReads, Set, Snapshot, Store,
+    StoreError,
 };
 use crate::ports::{HumanTokenRefusal, HumanTokens};
 use crate::request::{EpochRead, Refused, before_request_problem};
@@ -154,7 +155,7 @@ impl<W: World> Authenticator<'_, W> {
         };
         let mut snapshot = self.db.store().snapshot().await.map_err(unreadable)?;
         let row = snapshot
-            .human(&claims.issuer, &claims.subject)
+            .read(PrincipalBy::human(&claims.issuer, &claims.subject))
             .await
             .map_err(unreadable)?;
         let read = EpochRead::from(&snapshot.installation().await.map_err(unreadable)?);
@@ -181,7 +182,7 @@ impl<W: World> Authenticator<'_, W> {
 
     async fn service(&self, presented: &TokenText) -> Result<Authenticated, NotAuthenticated> {
         let mut snapshot = self.db.store().snapshot().await.map_err(unreadable)?;
-        let found = snapshot.token(presented.id()).await.map_err(unreadable)?;
+        let found = snapshot.read(presented.id()).await.map_err(unreadable)?;
         let now = snapshot.clock().await.map_err(unreadable)?;
         let read = EpochRead::from(&snapshot.installation().await.map_err(unreadable)?);
         snapshot.close().await;
@@ -237,7 +238,7 @@ impl<W: World> Authenticator<'_, W> {
         if let Some(display) = &who.display {
             transact(self.db.store(), Kind::BeforeRequest, async |tx| {
                 let mut open = tx.open();
-                open.rows().refresh_display(id, display).await?;
+                open.rows().set(id, DisplayName(display.to_owned())).await?;
                 open.done::<_, ()>(())
             })
             .await
@@ -252,8 +253,13 @@ impl<W: World> Authenticator<'_, W> {
         let minted = self.db.mint();
         let row = transact(self.db.store(), Kind::BeforeRequest, async |tx| {
             let mut open = tx.open();
-            open.rows().ensure_human(minted, issuer, subject).await?;
-            let row = open.rows().human(issuer, subject).await?;
+            open.rows()
+                .insert(&NewHuman::of(minted, issuer, subject))
+                .await?;
+            let row = open
+                .rows()
+                .read(PrincipalBy::human(issuer, subject))
+                .await?;
             open.done::<_, ()>(row)
         })
         .await

@@ -20,8 +20,8 @@ use super::{current, move_scope, moved, no_machine, outside_recovery, scope_refu
 use crate::operation::accounting::{explained, not_accountable};
 use crate::plan::{scope, without_execution};
 use crate::ports::store::{
-    AdoptionReads, Decided, LockMode, NewAccounting, NewScopeAccounting, RecoveryReads, Select,
-    StoreError, StoreTx,
+    AttemptsOf, Decided, EntryInto, LockMode, NewAccounting, NewScopeAccounting, OperationOf, Read,
+    Select, StoreError, StoreTx,
 };
 use crate::request::acting::Acting;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
@@ -86,12 +86,12 @@ impl<W: World> Requests<'_, W> {
                 return Err(no_machine(*unknown).into());
             }
             let epoch = installation.epoch;
-            let entry = tx.peek().recovery_entry(epoch).await?;
+            let entry = tx.peek().read(EntryInto(epoch)).await?;
             let entry = entry.filter(|_| installation.recovery_mode);
             let entry = entry.ok_or_else(outside_recovery)?;
             let mut holders = BTreeMap::new();
             for machine in &ids {
-                if let Some(held) = tx.peek().scope_holder(*machine).await? {
+                if let Some(held) = tx.peek().read(OperationOf::Scope(*machine)).await? {
                     holders.insert(*machine, held);
                 }
             }
@@ -146,14 +146,14 @@ impl<R: Rules> Deciding<'_, R> {
             .map_err(|refusal| scope_refused(of, refusal))?;
         let (start, end) = (self.brackets.start, self.brackets.end);
         let ours = |seen: &Observation| seen.started.machine == of;
-        let start = rows.observation(start).await?.filter(ours);
-        let end = rows.observation(end).await?.filter(ours);
+        let start = rows.read(start).await?.filter(ours);
+        let end = rows.read(end).await?.filter(ours);
         let (Some(start), Some(end)) = (start, end) else {
             let problem = Problem::not_found("No such observation of the machine.");
             return Err(problem.naming("machine", of).into());
         };
         let mut attempts = match self.holder {
-            Some(operation) => rows.attempts(operation).await?,
+            Some(operation) => rows.find(&AttemptsOf(operation)).await?,
             None => Vec::new(),
         };
         attempts.retain(|attempt| attempt.accounted_at().is_none());
@@ -207,7 +207,7 @@ impl<R: Rules> Deciding<'_, R> {
                 act,
                 at,
             };
-            acting.rows().insert_accounting(&accounting).await?;
+            acting.rows().insert(&accounting).await?;
         }
         let entry = acting.entry(&self.entry(None));
         let (revision, _) = acting.append(of, entry).await?;
@@ -219,7 +219,7 @@ impl<R: Rules> Deciding<'_, R> {
             facts: self.facts.clone(),
             decided: acting.decided.clone(),
         };
-        acting.rows().insert_scope_accounting(&accounting).await?;
+        acting.rows().insert(&accounting).await?;
         let change = moved(self.machine.scope, to, self.facts);
         move_scope(acting, of, &change, to).await?;
         Ok(())

@@ -13,7 +13,7 @@ use super::{current, move_scope, moved, no_machine};
 use crate::operation::takeover::take_over_by_act;
 use crate::plan::scope;
 use crate::ports::store::{
-    AdoptionReads, Decided, EntryRow, LockMode, NewDecommission, ObservationReads, RecoveryWrites,
+    Decided, EntryRow, Find, Insert, LockMode, NewDecommission, ObservedAfter, OperationOf, Read,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::world::World;
@@ -44,12 +44,12 @@ impl<W: World> Requests<'_, W> {
             current(db, &installation)?;
             let (mut tx, machine) = tx.hold_machine(&rules, of).await?;
             let machine = machine.ok_or_else(|| no_machine(of))?;
-            let holder = tx.peek().scope_holder(of).await?;
+            let holder = tx.peek().read(OperationOf::Scope(of)).await?;
             let holder = holder.into_iter().collect();
             let (tx, held) = tx.lock_operations(&holder, LockMode::Update).await?;
             let mut open = tx.open();
             let basis = observation.basis(&rules);
-            let later = open.rows().observations_after(of, basis).await?;
+            let later = open.rows().find(&ObservedAfter(of, basis)).await?;
             let scope = scope(&machine, None);
             for seen in std::iter::once(observation).chain(&later) {
                 let decided = scope.decommission(&rules, seen);
@@ -72,7 +72,7 @@ impl<W: World> Requests<'_, W> {
                 reason: reason.clone(),
                 decided: decided.clone(),
             };
-            acting.rows().insert_decommission(&decommission).await?;
+            acting.rows().insert(&decommission).await?;
             let to = ScopeState::Retired;
             let change = moved(machine.scope, to, &BTreeMap::new());
             move_scope(&mut acting, of, &change, to).await?;

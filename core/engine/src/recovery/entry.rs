@@ -17,8 +17,8 @@ use super::{move_scope, moved};
 use crate::ingestion::ownership::{ABANDONED, abandoned, event, fail_operation, unended};
 use crate::operation::takeover::take_over_by_act;
 use crate::ports::store::{
-    ClaimEnd, Condition, Decided, Guard, JobEnd, LockMode, OperationReads, RecoveryReads,
-    RecoveryWrites, Select, StoreError, StoreTx, Written,
+    ClaimChange, Condition, Decided, Find, Guard, Insert, JobEnd, LiveClaims, LockMode,
+    OperationChange, RecoveryEntry, Select, StoreError, StoreTx, Unended, Written,
 };
 use crate::request::acting::Acting;
 use crate::request::{Admitted, Answer, EpochRead, NotDone, Refused, Rendered, Requests};
@@ -68,18 +68,32 @@ impl<W: World> Requests<'_, W> {
                     let (mut tx, machines) = tx.lock_machines(&Select::All, lock, None).await?;
                     // Whoever writes a claim or an operation holds the installation's row, so
                     // that none begins or ends from here on.
-                    let claims = tx.peek().unended_claims().await?.into_iter().collect();
+                    let claims = tx
+                        .peek()
+                        .find(&LiveClaims::All)
+                        .await?
+                        .into_iter()
+                        .collect();
                     let (mut tx, claims) = tx.lock_claims(&claims, LockMode::Update).await?;
-                    let mut ids: BTreeSet<OperationId> =
-                        tx.peek().unended_jobs().await?.into_iter().collect();
-                    let open = tx.peek().open_operations().await?;
+                    let mut ids: BTreeSet<OperationId> = tx
+                        .peek()
+                        .find(&Unended::Jobs)
+                        .await?
+                        .iter()
+                        .map(|job| job.id)
+                        .collect();
+                    let open = tx.peek().find(&Unended::OfPlans).await?;
                     ids.extend(open.iter().map(|row| row.id));
                     let (tx, operations) = tx.lock_operations(&ids, LockMode::Update).await?;
                     let mut acting = self.acting(tx.open(), admitted, minted, &act).await?;
                     let decided = acting.decided.clone();
                     enter(&rules, start, &installation, request, decided.at).map_err(refused)?;
                     let rows = acting.rows();
-                    rows.enter_recovery(request, &decided).await?;
+                    rows.insert(&RecoveryEntry {
+                        request: request.clone(),
+                        decided: decided.clone(),
+                    })
+                    .await?;
                     end_claims(rows, &claims).await?;
                     fail_jobs(rows, &operations, &decided).await?;
                     let closing = Closing {
@@ -109,7 +123,7 @@ impl<W: World> Requests<'_, W> {
 async fn end_claims<T: StoreTx>(rows: &mut T, claims: &[Held<ClaimRow>]) -> Result<(), StoreError> {
     for claim in claims {
         let ended = rows
-            .end_claim(claim.id, &unended(), ClaimEnd::Abandoned)
+            .save(claim.id, &unended(), ClaimChange::abandon())
             .await?;
         if ended == Written::Stale {
             return Err(StoreError::Fault);
@@ -137,7 +151,11 @@ async fn fail_jobs<T: StoreTx>(
                     .say("Recovery mode was entered.");
                 let guard = Guard::new().and(Condition::StateIn(vec!["queued", "running"]));
                 let end = JobEnd::Failed(problem);
-                if rows.finish_job(operation.id, &guard, &end).await? == Written::Stale {
+                if rows
+                    .save(operation.id, &guard, OperationChange::finish(&end))
+                    .await?
+                    == Written::Stale
+                {
                     return Err(StoreError::Fault);
                 }
                 let failed = Event::Failed {

@@ -11,7 +11,7 @@ use bronzeward_words::rules::Rule;
 
 use super::{in_recovery, move_scope, moved, outside_recovery};
 use crate::ports::store::{
-    Decided, LockMode, RecoveryEntry, RecoveryReads as _, RecoveryWrites, Select,
+    Decided, EntryInto, Insert, LockMode, Read, RecoveryEntry, RecoveryExit, Select,
 };
 use crate::request::{Admitted, Answer, EpochRead, NotDone, Refused, Rendered, Requests};
 use crate::tx::lock_by;
@@ -55,11 +55,17 @@ impl<W: World> Requests<'_, W> {
                 exit(&rules, &installation, &states).map_err(refused)?;
                 let epoch = installation.epoch;
                 let mut open = tx.open();
-                let entry = open.rows().recovery_entry(epoch).await?;
+                let entry = open.rows().read(EntryInto(epoch)).await?;
                 let act = ActDraft::new(act, Action::RECOVERY_EXITED).on(epoch);
                 let mut acting = self.acting(open, admitted, epoch, &act).await?;
                 let decided = acting.decided.clone();
-                acting.rows().exit_recovery(facts, &decided).await?;
+                acting
+                    .rows()
+                    .insert(&RecoveryExit {
+                        facts: facts.clone(),
+                        decided: decided.clone(),
+                    })
+                    .await?;
                 let mut scopes = Vec::with_capacity(machines.len());
                 for machine in &machines {
                     let to = match machine.scope {

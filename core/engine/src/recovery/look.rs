@@ -17,7 +17,7 @@ use crate::node_observation::{Observer, Refusal as NotObserved, Wanted};
 use crate::ports::AlertSink as _;
 use crate::ports::node::Asked;
 use crate::ports::store::{
-    InventoryReads as _, PlanReads as _, PlannedRelease, RequestReads as _, Snapshot,
+    PlanReads as _, PlannedRelease, Read, RequestReads as _, Snapshot, VersionsOf,
 };
 use crate::recovery::{
     Decommissioned, Looked, ScopeChanged, ScopeInput, no_machine, outside_recovery, scope_refused,
@@ -126,7 +126,7 @@ impl<W: World> Recoverer<W> {
     /// The machine, and whether recovery mode is in effect.
     async fn read(&self, machine: MachineId) -> Result<(MachineRow, bool), Refused> {
         let mut snapshot = self.requests().snapshot().await?;
-        let row = snapshot.machine(machine).await;
+        let row = snapshot.read(machine).await;
         let installation = snapshot.installation().await;
         snapshot.close().await;
         let row = row.map_err(|_| unreadable())?;
@@ -196,7 +196,7 @@ async fn needs<S: Snapshot>(
     let facts = planned.and_then(|release| release.machine);
     let facts = facts.ok_or_else(broken)?.facts;
     let objects = std::iter::once(facts.key.name.clone()).collect();
-    let rows = snapshot.statuses(&objects).await;
+    let rows = snapshot.find(&VersionsOf(objects)).await;
     let created = facts.key.created.to_string();
     let dependency = rows
         .map_err(|_| unreadable())?

@@ -10,7 +10,8 @@ use bronzeward_words::rules::Rules;
 use super::{ScopeChanged, ScopeInput, in_recovery, move_scope, no_machine, scope_refused};
 use crate::plan::{identity, scope};
 use crate::ports::store::{
-    AdoptionReads, LockMode, NewScopeMark, RecoveryReads, RecoveryWrites, StoreError, StoreReads,
+    Insert, LockMode, NewScopeMark, ObservedAfter, OperationOf, Read, RecoveryReads,
+    ScopeAccountingOf, StoreError, StoreReads,
 };
 use crate::principal::actor::standing_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
@@ -49,8 +50,11 @@ impl<W: World> Requests<'_, W> {
             let tx = standing_actor(&rules, tx, admitted).await?;
             // An operation of this machine begins, ends and moves under its lock only.
             let mut open = tx.open();
-            let holder = open.rows().scope_holder(of).await?;
-            let accounted = open.rows().scope_accounted(of, installation.epoch).await?;
+            let holder = open.rows().read(OperationOf::Scope(of)).await?;
+            let accounted = open
+                .rows()
+                .read(ScopeAccountingOf(of, installation.epoch))
+                .await?;
             let after_accounting =
                 accounted.is_some_and(|at| looked.observation.began_after(&rules, at));
             let recorded = Recorded {
@@ -86,7 +90,7 @@ impl<W: World> Requests<'_, W> {
                 facts: input.facts.clone(),
                 decided: acting.decided.clone(),
             };
-            acting.rows().insert_scope_mark(&mark).await?;
+            acting.rows().insert(&mark).await?;
             let changed = ScopeChanged {
                 machine: of,
                 from: marked.from,
@@ -117,7 +121,7 @@ async fn evidence<R: Rules, T: StoreReads>(
 ) -> Result<MarkEvidence, StoreError> {
     let (seen, machine_identity) = (&looked.observation, identity(machine));
     let basis = seen.basis(&rules);
-    let later = rows.observations_after(machine.id, basis).await?;
+    let later = rows.find(&ObservedAfter(machine.id, basis)).await?;
     let another =
         |seen: &Observation| matches!(seen.identity_mismatch(&machine_identity), Ok(Some(_)));
     let read = seen.values.access.value();

@@ -29,7 +29,7 @@ pub use entry::Entered;
 pub use exit::Exited;
 pub(crate) use mark::Looked;
 
-use crate::ports::store::{EntryRow, StoreError, StoreTx};
+use crate::ports::store::{EntryRow, ScopeIn, StoreError, StoreTx};
 use crate::request::acting::Acting;
 use crate::world::{Db, World};
 
@@ -62,7 +62,7 @@ async fn move_scope<T: StoreTx>(
 ) -> Result<(TimelineRevision, EntryRow), StoreError> {
     let appended = acting.append(machine, acting.entry(change)).await?;
     let epoch = acting.decided.epoch;
-    acting.rows().set_scope(machine, to, epoch).await?;
+    acting.rows().set(machine, ScopeIn(to, epoch)).await?;
     Ok(appended)
 }
 

@@ -6,7 +6,7 @@ use bronzeward_core::timeline::Data;
 
 use super::{ScopeChanged, ScopeInput, in_recovery, move_scope, moved, no_machine, scope_refused};
 use crate::plan::scope;
-use crate::ports::store::{LockMode, NewScopeRelease, RecoveryReads, RecoveryWrites};
+use crate::ports::store::{Insert, LastMark, LockMode, NewScopeRelease, Read};
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::world::World;
 
@@ -27,7 +27,7 @@ impl<W: World> Requests<'_, W> {
             in_recovery(db, &installation)?;
             let (epoch, desired) = (installation.epoch, machine.state.desired);
             let mut open = tx.open();
-            let mark = open.rows().latest_mark(of).await?;
+            let mark = open.rows().read(LastMark(of)).await?;
             // A mark of an earlier epoch rests on nothing that holds in this one.
             let mark = mark.filter(|mark| mark.epoch == epoch);
             let marked_for = mark.as_ref().and_then(|mark| mark.desired);
@@ -52,7 +52,7 @@ impl<W: World> Requests<'_, W> {
                 facts: input.facts.clone(),
                 decided: acting.decided.clone(),
             };
-            acting.rows().insert_scope_release(&release).await?;
+            acting.rows().insert(&release).await?;
             let changed = ScopeChanged {
                 machine: of,
                 from: machine.scope,

@@ -6,7 +6,10 @@ use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{MachineId, OperationId};
 
 use super::{AccountedScope, Settle};
-use crate::ports::store::{MarkRow, RecoveryEntry, RecoveryExit, StoreError, StoreReads};
+use crate::ports::store::{
+    AttemptsOf, EntryInto, ExitFrom, LastMark, MarkRow, OperationOf, RecoveryEntry, RecoveryExit,
+    StoreError, StoreReads,
+};
 
 /// What the current epoch has come to.
 #[derive(Clone, Debug)]
@@ -50,8 +53,8 @@ pub async fn status<S: StoreReads>(
     settle: Option<Settle>,
 ) -> Result<Status, StoreError> {
     let epoch = installation.epoch;
-    let entry = rows.recovery_entry(epoch).await?;
-    let exit = rows.recovery_exit(epoch).await?;
+    let entry = rows.read(EntryInto(epoch)).await?;
+    let exit = rows.read(ExitFrom(epoch)).await?;
     let mut scopes = Vec::new();
     for (machine, state) in rows.scopes().await? {
         let lacks = match &entry {
@@ -85,13 +88,15 @@ async fn lack<S: StoreReads>(
     Ok(match state {
         ScopeState::Normal | ScopeState::Released { .. } | ScopeState::Retired => None,
         ScopeState::PreRestoreUnaccounted => Some(accounting(rows, entry, settle, machine).await?),
-        ScopeState::Unresolved | ScopeState::Blocked => match rows.scope_holder(machine).await? {
-            Some(operation) => Some(Lack::Operation(operation)),
-            None => {
-                let mark = rows.latest_mark(machine).await?.filter(of_epoch);
-                Some(Lack::Mark(mark.map_or_else(Vec::new, |mark| mark.missing)))
+        ScopeState::Unresolved | ScopeState::Blocked => {
+            match rows.read(OperationOf::Scope(machine)).await? {
+                Some(operation) => Some(Lack::Operation(operation)),
+                None => {
+                    let mark = rows.read(LastMark(machine)).await?.filter(of_epoch);
+                    Some(Lack::Mark(mark.map_or_else(Vec::new, |mark| mark.missing)))
+                }
             }
-        },
+        }
         ScopeState::Ready => Some(Lack::Release),
     })
 }
@@ -111,8 +116,8 @@ async fn accounting<S: StoreReads>(
         return Ok(unknown);
     };
     let mut settling = entry.request.stopped_at + settle.longest_transport;
-    if let Some(operation) = rows.scope_holder(machine).await? {
-        let attempts = rows.attempts(operation).await?;
+    if let Some(operation) = rows.read(OperationOf::Scope(machine)).await? {
+        let attempts = rows.find(&AttemptsOf(operation)).await?;
         for attempt in attempts.iter().filter(|one| one.accounted_at().is_none()) {
             let moved = rows
                 .ownership_moved_after(operation, attempt.revision)

@@ -9,7 +9,7 @@ use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{MachineId, ReleaseId};
 
 use crate::ports::provider::{DependencyMetadata, ExecutorSecrets};
-use crate::ports::store::{ReleaseReads, Snapshot, Store};
+use crate::ports::store::{Read, Snapshot, Store};
 use crate::world::{Db, World};
 
 /// A machine's artifact in a release, with what it must open to.
@@ -33,7 +33,7 @@ pub(crate) async fn open<W: World>(
     let Ok(mut snapshot) = db.store().snapshot().await else {
         return unavailable;
     };
-    let row = snapshot.release_machine(release, machine).await;
+    let row = snapshot.read((release, machine)).await;
     snapshot.close().await;
     let (Ok(Some(row)), Ok(version)) = (row, u64::try_from(artifact.key.version)) else {
         return unavailable;

@@ -28,7 +28,8 @@ use super::{Stop, Worker, identity, refusal, stop};
 use crate::ingestion::ownership::event;
 use crate::node_observation::owns;
 use crate::ports::store::{
-    Condition, Guard, JobEnd, LockMode, ReleaseReads, Select, Snapshot as _, SourceReads, Store,
+    Condition, Desired, DraftChange, Find, Guard, HeadMove, HeadsNamed, JobEnd, LastEndpointChange,
+    LockMode, ObservedAfter, OperationChange, Read, ReleaseReads, Select, Snapshot as _, Store,
     StoreTx, Written,
 };
 use crate::rows::{DraftRow, DraftStateRow, HeadRow, MachineRow, OperationRow};
@@ -107,7 +108,7 @@ impl<W: World> Commit<'_, W> {
     ) -> Result<Ended<RawTx<W>, ReleaseId>, Abort<Refused>> {
         let rules = self.worker.db.rules();
         let mut under = self.lock(tx).await?;
-        let existing = under.tx.rows().release_of(self.owned.bound).await?;
+        let existing = under.tx.rows().read(self.owned.bound).await?;
         let release = &self.unit.release;
         let found = existing.map(|row| (row.id, row.digest == release.digest.0));
         match existing_release(&rules, found, under.operation.result_release) {
@@ -159,9 +160,9 @@ impl<W: World> Commit<'_, W> {
         let bound = self.owned.bound;
         let (mut tx, draft) = tx.lock_draft(bound.draft, LockMode::Update).await?;
         let draft = draft.ok_or_else(|| refusal::draft_moved(bound.draft))?;
-        let operation = tx.rows().operation(self.owned.operation).await?;
+        let operation = tx.rows().read(self.owned.operation).await?;
         let operation = operation.ok_or(Refused::Lost)?;
-        let at = tx.rows().now().await?;
+        let at = tx.rows().clock().await?;
         Ok(Under {
             tx,
             installation: installation.into_row(),
@@ -259,9 +260,9 @@ impl<W: World> Commit<'_, W> {
     ) -> Result<bool, Abort<Refused>> {
         let chosen = &reading.observation;
         let recorded = rows
-            .observations_after(row.id, chosen.started.basis)
+            .find(&ObservedAfter(row.id, chosen.started.basis))
             .await?;
-        let endpoint_changed = rows.endpoint_changed(row.id).await?;
+        let endpoint_changed = rows.read(LastEndpointChange(row.id)).await?;
         let fence = &self.owned.fence;
         let by = bronzeward_core::principal::Controller {
             owner: fence.owner.clone(),
@@ -288,7 +289,7 @@ impl<W: World> Commit<'_, W> {
     /// included.
     async fn dependencies<T: StoreTx>(&self, under: &mut Under<T>) -> Result<(), Abort<Refused>> {
         let rows = under.tx.rows();
-        rows.seed_statuses(&self.unit.seeds, under.at).await?;
+        rows.insert_with(&self.unit.seeds, &under.at).await?;
         let objects = self.unit.named.iter().map(|named| named.object.clone());
         let rules = self.worker.db.rules();
         let shared = lock_by(&rules, Rule::StatusesShared, LockMode::Share);
@@ -322,7 +323,7 @@ impl<W: World> Commit<'_, W> {
         let release = &self.unit.release;
         let at = under.at;
         let rows = under.tx.rows();
-        rows.insert_release(release, at).await?;
+        rows.insert_with(release, &at).await?;
         for (head, change) in &self.snapshot.changed {
             let guard = Guard::new().when(
                 &rules,
@@ -331,7 +332,15 @@ impl<W: World> Commit<'_, W> {
             );
             let token = self.worker.db.mint_token();
             let moved = rows
-                .advance_head(*head, &guard, change.revision, change.layer, token)
+                .save(
+                    *head,
+                    &guard,
+                    HeadMove {
+                        revision: change.revision,
+                        layer: change.layer,
+                        token,
+                    },
+                )
                 .await?;
             if moved == Written::Stale {
                 let stale = StaleInput::Head {
@@ -343,10 +352,10 @@ impl<W: World> Commit<'_, W> {
             }
         }
         for head in &self.snapshot.introduced {
-            rows.insert_head(head, at).await?;
+            rows.insert_with(head, &at).await?;
         }
         let covered: BTreeSet<MachineId> = release.machines.iter().map(|it| it.machine).collect();
-        rows.set_desired(&covered, release.id).await?;
+        rows.set(covered, Desired(release.id)).await?;
         let draft = Guard::new().and(Condition::StateIn(vec!["open"])).when(
             &rules,
             Rule::RevisionUnchanged,
@@ -354,7 +363,11 @@ impl<W: World> Commit<'_, W> {
         );
         let token = self.worker.db.mint_token();
         let published = rows
-            .publish_draft(self.owned.bound.draft, &draft, release.id, token)
+            .save(
+                self.owned.bound.draft,
+                &draft,
+                DraftChange::publish(release.id, token),
+            )
             .await?;
         if published == Written::Stale {
             return Err(refusal::draft_moved(self.owned.bound.draft).into());
@@ -381,7 +394,12 @@ impl<W: World> Commit<'_, W> {
         }
         let guard = owner(&rules, fence, epoch);
         let end = JobEnd::Published(release);
-        if open.rows().finish_job(id, &guard, &end).await? == Written::Stale {
+        if open
+            .rows()
+            .save(id, &guard, OperationChange::finish(&end))
+            .await?
+            == Written::Stale
+        {
             return Err(Refused::Lost.into());
         }
         let published = Event::Published { release };
@@ -403,7 +421,7 @@ impl<W: World> Commit<'_, W> {
             let own = own.filter(|head| head.kind == kind);
             let subjects = own.map(|head| head.subject.clone()).collect();
             let cluster = self.snapshot.cluster.id;
-            match reads.heads_of(cluster, kind, &subjects).await {
+            match reads.find(&HeadsNamed(cluster, kind, subjects)).await {
                 Ok(rows) => stale.extend(rows.into_iter().map(|row| StaleInput::Head {
                     head: row.id,
                     expected: None,

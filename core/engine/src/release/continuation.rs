@@ -10,9 +10,7 @@ use bronzeward_core::problem::Problem;
 use bronzeward_core::timeline::Data;
 use bronzeward_words::id::{OperationId, ReleaseId};
 
-use crate::ports::store::{
-    ContinuationReads, ContinuationWrites, LockMode, NewContinuation, ReleaseReads,
-};
+use crate::ports::store::{ContinuationReads, Insert, LockMode, NewContinuation, Read};
 use crate::principal::actor::standing_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::world::World;
@@ -38,7 +36,7 @@ impl<W: World> Requests<'_, W> {
                 let seen = match continues(latest, failure) {
                     Ok(seen) => seen,
                     Err(refusal) => {
-                        let known = tx.peek().release(release).await?;
+                        let known = tx.peek().read(release).await?;
                         known.ok_or_else(|| Problem::not_found("No such release."))?;
                         return Err(refused(release, refusal).into());
                     }
@@ -67,7 +65,7 @@ impl<W: World> Requests<'_, W> {
                     act: act.id,
                     at: acting.decided.at,
                 };
-                acting.rows().insert_continuation(&new).await?;
+                acting.rows().insert(&new).await?;
                 let data = Data::Continuation {
                     release,
                     failure,

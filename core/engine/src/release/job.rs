@@ -15,8 +15,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use crate::ingestion::ownership::event;
 use crate::lease::Beat;
 use crate::ports::store::{
-    Condition, Guard, JobEnd, JobReads, JobWrites, LockMode, RequestReads, StoreError, StoreTx,
-    TimelineWrites, Written,
+    Condition, Guard, JobEnd, LockMode, OperationChange, OperationOf, Read, RequestReads, Save,
+    StoreError, StoreTx, TimelineWrites, Written,
 };
 use crate::rows::OperationRow;
 use crate::tx::level::{Before, Operations};
@@ -107,7 +107,7 @@ pub async fn claim<W: World>(db: &Db<W>, lease: Span) -> Result<Owned, Failure<N
         if !db.admits(installation.epoch) {
             return Err(NotOwned::Superseded.into());
         }
-        let candidate = tx.peek().publish_candidate().await?;
+        let candidate = tx.peek().read(OperationOf::Queue).await?;
         let candidate = candidate.ok_or(NotOwned::Nothing)?;
         let (tx, row) = locked(&rules, tx, candidate).await?;
         let (mut open, at) = tx.open_at().await?;
@@ -132,7 +132,11 @@ pub async fn claim<W: World>(db: &Db<W>, lease: Span) -> Result<Owned, Failure<N
         let guard = eligible(&rules, &row);
         let until = lease_from(at, lease);
         let rows = open.rows();
-        if rows.own_job(candidate, &guard, &fence, until).await? == Written::Stale {
+        if rows
+            .save(candidate, &guard, OperationChange::own(&fence, until))
+            .await?
+            == Written::Stale
+        {
             return Err(NotOwned::Nothing.into());
         }
         let claimed = Event::Claimed {
@@ -170,7 +174,11 @@ pub async fn extend<W: World>(
         let until = lease_from(at, lease);
         let rows = open.rows();
         let written = rows
-            .own_job(owned.operation, &guard, &owned.fence, until)
+            .save(
+                owned.operation,
+                &guard,
+                OperationChange::own(&owned.fence, until),
+            )
             .await?;
         match written {
             Written::Written => open.done(()),
@@ -219,7 +227,7 @@ pub async fn fail<W: World>(
         let end = JobEnd::Failed(problem.clone());
         let written = open
             .rows()
-            .finish_job(owned.operation, &guard, &end)
+            .save(owned.operation, &guard, OperationChange::finish(&end))
             .await?;
         if written == Written::Stale {
             return Err(NotOwned::Lost.into());

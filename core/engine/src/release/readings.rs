@@ -20,7 +20,7 @@ use super::{Stop, Worker, identity, refusal, stop};
 use crate::node_observation::{Refusal as NotObserved, Wanted};
 use crate::ports::node::Asked;
 use crate::ports::renderer::Renderer;
-use crate::ports::store::{LeftOut, ObservationReads, Snapshot as _, Store};
+use crate::ports::store::{LastObservation, LeftOut, Read, Snapshot as _, Store};
 use crate::tx::Failure;
 use crate::world::World;
 
@@ -102,7 +102,7 @@ async fn last_minor<W: World>(
     machine: MachineId,
 ) -> Result<Option<Contract>, Stop> {
     let mut reads = worker.db.store().snapshot().await?;
-    let last = reads.observed_configuration(machine).await;
+    let last = reads.read(LastObservation::OfConfiguration(machine)).await;
     reads.close().await;
     let running = last?.and_then(|last| last.values.running_version.value().cloned());
     Ok(running.map(|running| running.contract))

@@ -12,8 +12,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use crate::draft::moved;
 use crate::ingestion::ownership::event;
 use crate::ports::store::{
-    DraftReads, EntryOfDraft, JobReads, JobWrites, LockMode, NewJob, NewWork, StoreError,
-    TimelineWrites,
+    EntriesOf, EntryOfDraft, Find, Insert, LockMode, NewJob, NewWork, OperationOf, Read,
+    StoreError, TimelineWrites,
 };
 use crate::principal::actor::held_actor;
 use crate::release::refusal::empty_draft;
@@ -39,12 +39,12 @@ impl<W: World> Requests<'_, W> {
             let (mut tx, row) = tx.lock_draft(draft, LockMode::Update).await?;
             let row = row.ok_or_else(|| Problem::not_found("No such draft."))?;
             publishable(&rules, &row, if_match.as_ref())?;
-            let entries = tx.peek().draft_entries(draft).await?;
+            let entries = tx.peek().find(&EntriesOf(draft)).await?;
             let changes = entries.iter().any(EntryOfDraft::proposes);
             if !rules.holds(Rule::DraftChanges, changes) {
                 return Err(empty_draft(draft).into());
             }
-            let active = tx.peek().active_publication(draft).await?;
+            let active = tx.peek().read(OperationOf::Draft(draft)).await?;
             let active = rules.when(Rule::ActivePublicationAnswers, active).flatten();
             // The request's record refers to the job that it is answered with, whose owner may
             // hold it: that wait comes before the act-order lock. It may have
@@ -70,12 +70,12 @@ impl<W: World> Requests<'_, W> {
                     by: admitted.actor.into(),
                     epoch: installation.epoch,
                 };
-                acts.rows().insert_job(&job, at).await?;
+                acts.rows().insert(&job.row(at)).await?;
                 let by = By::Signed(admitted.actor.into());
                 let queued = event(&Event::Queued, by, installation.epoch, Some(act), at);
                 acts.rows().append_event(id, &queued).await?;
             }
-            let stored = acts.rows().operation(id).await?;
+            let stored = acts.rows().read(id).await?;
             let stored = stored.ok_or(Abort::Store(StoreError::Fault))?;
             Ok(Settled {
                 acts,

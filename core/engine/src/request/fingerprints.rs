@@ -11,7 +11,7 @@ use bronzeward_words::canonical::DigestKey;
 use bronzeward_words::id::PrincipalId;
 
 use crate::ports::provider::{Failure, IngestionSecrets};
-use crate::ports::store::{IdempotencyRecord, RequestReads, Snapshot, Store, StoreError};
+use crate::ports::store::{IdempotencyRecord, Read, RequestKey, Snapshot, Store, StoreError};
 use crate::request::Admitted;
 use crate::world::{Db, World};
 
@@ -84,7 +84,7 @@ impl<W: World> Fingerprints<'_, W> {
         key: &IdempotencyKey,
     ) -> Result<Option<IdempotencyRecord>, StoreError> {
         let mut snapshot = self.db.store().snapshot().await?;
-        let record = snapshot.idempotency_record(principal, key).await;
+        let record = snapshot.read(RequestKey(principal, key.clone())).await;
         snapshot.close().await;
         record
     }

@@ -18,7 +18,8 @@ use bronzeward_words::id::{EpochId, OperationId, RequestId};
 use bronzeward_words::rules::Rule;
 
 use crate::ports::store::{
-    IdempotencyRecord, LockMode, RequestReads, RequestWrites, Snapshot, Store,
+    IdempotencyRecord, Idempotent, Insert, InsertWith, LockMode, Read, RequestKey, RequestReads,
+    Snapshot, Store,
 };
 use crate::request::fingerprints::{Recomputed, same_request};
 use crate::tx::level::{InstallationState, Start};
@@ -248,7 +249,7 @@ impl<W: World> Requests<'_, W> {
         let read = EpochRead::from(&*installation);
         if let Some(record) = tx
             .peek()
-            .idempotency_record(principal, &admitted.key)
+            .read(RequestKey(principal, admitted.key.clone()))
             .await?
         {
             return Err(Abort::Refused((Inner::Found(Box::new(record)), read)));
@@ -286,9 +287,14 @@ impl<W: World> Requests<'_, W> {
             body: rendered.body.clone(),
             operation: rendered.operation,
         };
-        acts.rows().insert_act(&entry, at).await?;
+        acts.rows().insert_with(&entry, &at).await?;
         acts.rows()
-            .insert_idempotency_record(principal, &admitted.key, &record, at)
+            .insert(&Idempotent {
+                principal,
+                key: admitted.key.clone(),
+                record: record.clone(),
+                at,
+            })
             .await?;
         acts.done(Answer {
             rendered,
@@ -307,7 +313,7 @@ impl<W: World> Requests<'_, W> {
         let installation = snapshot.installation().await.map_err(|_| unreadable())?;
         let read = EpochRead::from(&installation);
         let record = snapshot
-            .idempotency_record(admitted.actor.principal, &admitted.key)
+            .read(RequestKey(admitted.actor.principal, admitted.key.clone()))
             .await
             .map_err(|_| unreadable())?;
         snapshot.close().await;
@@ -331,7 +337,7 @@ impl<W: World> Requests<'_, W> {
             let (mut tx, installation) = tx.lock_installation(LockMode::Share).await?;
             let record = tx
                 .peek()
-                .idempotency_record(principal, &admitted.key)
+                .read(RequestKey(principal, admitted.key.clone()))
                 .await?;
             tx.open().done((record, EpochRead::from(&*installation)))
         })

@@ -98,7 +98,7 @@ impl<T: StoreTx, L> Tx<T, L> {
     /// Ends the locking phase with the database's time after the last lock,
     /// for a transaction that records no act.
     pub async fn open_at(mut self) -> Result<(OpenTx<T>, DbTime), StoreError> {
-        let at = self.raw.now().await?;
+        let at = self.raw.clock().await?;
         Ok((self.open(), at))
     }
 
@@ -205,7 +205,11 @@ impl<T: StoreTx, L> Tx<T, L> {
     where
         L: Before<Draft>,
     {
-        let row = self.raw.lock_draft(draft, mode).await?;
+        let row = self
+            .raw
+            .lock_rows(&BTreeSet::from([draft]), Some(mode))
+            .await?
+            .pop();
         Ok((self.down(), row.map(|row| Held { row })))
     }
 
@@ -217,7 +221,7 @@ impl<T: StoreTx, L> Tx<T, L> {
     where
         L: Before<Claims>,
     {
-        let rows = self.raw.lock_claims(claims, mode.into()).await?;
+        let rows = self.raw.lock_rows(claims, mode.into()).await?;
         Ok((self.down(), held(rows)))
     }
 
@@ -240,7 +244,7 @@ impl<T: StoreTx, L> Tx<T, L> {
     where
         L: Before<Approvals>,
     {
-        let rows = self.raw.lock_approvals(approvals, mode.into()).await?;
+        let rows = self.raw.lock_rows(approvals, mode.into()).await?;
         Ok((self.down(), held(rows)))
     }
 
@@ -252,7 +256,7 @@ impl<T: StoreTx, L> Tx<T, L> {
     where
         L: Before<PlanStates>,
     {
-        let rows = self.raw.lock_plan_states(plans, mode.into()).await?;
+        let rows = self.raw.lock_rows(plans, mode.into()).await?;
         Ok((self.down(), held(rows)))
     }
 
@@ -264,7 +268,7 @@ impl<T: StoreTx, L> Tx<T, L> {
     where
         L: Before<Operations>,
     {
-        let rows = self.raw.lock_operations(operations, mode.into()).await?;
+        let rows = self.raw.lock_rows(operations, mode.into()).await?;
         Ok((self.down(), held(rows)))
     }
 
@@ -284,7 +288,11 @@ impl<T: StoreTx, L> Tx<T, L> {
     where
         L: Before<Dependencies>,
     {
-        let row = self.raw.lock_dependency(dependency, mode.into()).await?;
+        let row = self
+            .raw
+            .lock_rows(&BTreeSet::from([dependency]), mode.into())
+            .await?
+            .pop();
         Ok((self.down(), row.map(|row| Held { row })))
     }
 

@@ -2,26 +2,27 @@
 
 use std::collections::BTreeSet;
 
+use bronzeward_core::head::AssignmentAt;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AssignmentRevisionRow, FragmentRevisionRow, ImportBaseRow, Page, Paged, ProfileRevisionRow,
-    ReferenceRow, SourceReads, StoreError,
+    AssignmentOf, AssignmentRevisionRow, Find, FragmentRevisionRow, HeadsNamed, HeadsOf,
+    ImportBaseRow, List, Page, Paged, ProfileRevisionRow, Read, ReferenceFilter, ReferenceRow,
+    RevisionsOf, SourceReads,
 };
 use bronzeward_engine::rows::HeadRow;
-use bronzeward_machineconfig::secret::reference;
-use bronzeward_words::HeadKind;
 use bronzeward_words::canonical::DigestKey;
-use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, FragmentRevisionId, HeadId, ImportBaseRevisionId, MachineId,
-    ProfileRevisionId,
+    PrincipalId, ProfileRevisionId, RevisionId,
 };
 
-use super::Fragment;
-use super::rows::overfetch;
 use crate::pg::session::Session;
 use crate::pg::{Eye, Table, Tables};
-use crate::store::page::begin;
+use crate::store::authoring::{Fragment, Head};
+use crate::store::kept::{Out, read_by};
+use crate::store::page::{begin, paged};
+
+read_by!(HeadId => HeadRow, "read head", |head: Head| head.row);
 
 /// The rows of the given keys that exist, by key.
 fn rows_of<K: Ord + Clone, V: Clone>(table: &Table<K, V>, eye: Eye, ids: &BTreeSet<K>) -> Vec<V> {
@@ -29,58 +30,55 @@ fn rows_of<K: Ord + Clone, V: Clone>(table: &Table<K, V>, eye: Eye, ids: &BTreeS
     rows.cloned().collect()
 }
 
-impl SourceReads for Session {
-    async fn head(&mut self, id: HeadId) -> Result<Option<HeadRow>, StoreError> {
-        self.read("read head", |tables, eye| {
-            let head = tables.authoring.heads.get(eye, &id);
-            head.map(|head| head.row.clone())
-        })
-        .await
-    }
+/// Who wrote a revision, where it is there.
+pub(crate) fn author(tables: &Tables, eye: Eye, of: RevisionId) -> Option<PrincipalId> {
+    let authored = &tables.authoring;
+    let signed = match of {
+        RevisionId::Assignment(id) => authored.assignments.get(eye, &id)?.author,
+        RevisionId::Fragment(id) => authored.fragments.get(eye, &id)?.row.author,
+        RevisionId::ImportBase(id) => authored.import_bases.get(eye, &id)?.author,
+        RevisionId::Profile(id) => authored.profiles.get(eye, &id)?.author,
+    };
+    Some(signed.principal)
+}
 
-    async fn heads(
-        &mut self,
-        kind: HeadKind,
-        cluster: Option<ClusterId>,
-        page: &Page<HeadId>,
-    ) -> Result<Paged<HeadRow>, StoreError> {
-        let rows = self
-            .read("read heads", |tables, eye| {
-                let heads = tables.authoring.heads.values(eye);
-                let heads = begin(heads, page, |head| (head.row.created_at, head.row.id));
-                let heads = heads.filter(|head| {
-                    head.kind == kind && cluster.is_none_or(|of| head.row.cluster == of)
-                });
-                let heads = heads.take(overfetch(page.limit));
-                heads.map(|head| head.row.clone()).collect()
-            })
-            .await?;
-        Ok(Paged::from_overfetched(rows, page.limit))
+impl Read<AssignmentOf, AssignmentAt> for Session {
+    async fn read(&mut self, of: AssignmentOf) -> Out<Option<AssignmentAt>> {
+        let own = |Head { row, .. }: &Head| match row.id {
+            HeadId::Assignment(head) if row.subject == of.0.as_str() => Some(AssignmentAt {
+                head,
+                revision: row.etag.revision,
+            }),
+            _ => None,
+        };
+        Ok(self.select("read assignment head", own).await?.pop())
     }
+}
 
-    async fn heads_of(
-        &mut self,
-        cluster: ClusterId,
-        kind: HeadKind,
-        subjects: &BTreeSet<String>,
-    ) -> Result<Vec<HeadRow>, StoreError> {
-        self.read("read heads by subject", |tables, eye| {
-            let heads = tables.authoring.heads.values(eye);
-            let heads = heads.filter(|head| {
-                let row = &head.row;
-                head.kind == kind && row.cluster == cluster && subjects.contains(&row.subject)
-            });
-            heads.map(|head| head.row.clone()).collect()
-        })
-        .await
+impl List<HeadsOf, HeadId, HeadRow> for Session {
+    async fn list(&mut self, of: &HeadsOf, page: &Page<HeadId>) -> Out<Paged<HeadRow>> {
+        let pick = |Head { row, kind }: &Head| {
+            (*kind == of.0 && of.1.is_none_or(|of| row.cluster == of)).then(|| row.clone())
+        };
+        self.page("read heads", page, |head: &Head| head.row.created_at, pick)
+            .await
     }
+}
 
-    async fn fragment_revisions(
-        &mut self,
-        ids: &BTreeSet<FragmentRevisionId>,
-    ) -> Result<Vec<FragmentRevisionRow>, StoreError> {
+impl Find<HeadsNamed, HeadRow> for Session {
+    async fn find(&mut self, HeadsNamed(cluster, of, subjects): &HeadsNamed) -> Out<Vec<HeadRow>> {
+        let pick = |Head { row, kind }: &Head| {
+            let named = kind == of && row.cluster == *cluster && subjects.contains(&row.subject);
+            named.then(|| row.clone())
+        };
+        self.select("read heads by subject", pick).await
+    }
+}
+
+impl Find<BTreeSet<FragmentRevisionId>, FragmentRevisionRow> for Session {
+    async fn find(&mut self, ids: &BTreeSet<FragmentRevisionId>) -> Out<Vec<FragmentRevisionRow>> {
         let rows: Vec<Fragment> = self
-            .read("read fragment revisions", |tables, eye| {
+            .query("read fragment revisions", |tables, eye| {
                 rows_of(&tables.authoring.fragments, eye, ids)
             })
             .await?;
@@ -88,13 +86,12 @@ impl SourceReads for Session {
         self.statement("read references").await?;
         Ok(rows.into_iter().map(|fragment| fragment.row).collect())
     }
+}
 
-    async fn import_base(
-        &mut self,
-        id: ImportBaseRevisionId,
-    ) -> Result<Option<ImportBaseRow>, StoreError> {
+impl Read<ImportBaseRevisionId, ImportBaseRow> for Session {
+    async fn read(&mut self, id: ImportBaseRevisionId) -> Out<Option<ImportBaseRow>> {
         let row = self
-            .read("read import base", |tables, eye| {
+            .query("read import base", |tables, eye| {
                 tables.authoring.import_bases.get(eye, &id).cloned()
             })
             .await?;
@@ -103,26 +100,27 @@ impl SourceReads for Session {
         }
         Ok(row)
     }
+}
 
-    async fn profile_revisions(
-        &mut self,
-        ids: &BTreeSet<ProfileRevisionId>,
-    ) -> Result<Vec<ProfileRevisionRow>, StoreError> {
+impl Find<BTreeSet<ProfileRevisionId>, ProfileRevisionRow> for Session {
+    async fn find(&mut self, ids: &BTreeSet<ProfileRevisionId>) -> Out<Vec<ProfileRevisionRow>> {
         let rows = self
-            .read("read profile revisions", |tables, eye| {
+            .query("read profile revisions", |tables, eye| {
                 rows_of(&tables.authoring.profiles, eye, ids)
             })
             .await?;
         self.statement("read profile pins").await?;
         Ok(rows)
     }
+}
 
-    async fn assignment_revisions(
+impl Find<BTreeSet<AssignmentRevisionId>, AssignmentRevisionRow> for Session {
+    async fn find(
         &mut self,
         ids: &BTreeSet<AssignmentRevisionId>,
-    ) -> Result<Vec<AssignmentRevisionRow>, StoreError> {
+    ) -> Out<Vec<AssignmentRevisionRow>> {
         let rows = self
-            .read("read assignment revisions", |tables, eye| {
+            .query("read assignment revisions", |tables, eye| {
                 rows_of(&tables.authoring.assignments, eye, ids)
             })
             .await?;
@@ -130,47 +128,45 @@ impl SourceReads for Session {
         self.statement("read assigned fragments").await?;
         Ok(rows)
     }
+}
 
-    async fn revisions_of(
-        &mut self,
-        head: &HeadRow,
-        page: &Page<RevisionId>,
-    ) -> Result<Paged<RevisionId>, StoreError> {
-        let rows = self
-            .read("read revisions of head", |tables, eye| {
-                let rows = revisions(tables, eye, head).into_iter();
-                let rows = begin(rows, page, |(place, _)| *place);
-                let own = rows.filter_map(|((_, id), own)| own.then_some(id));
-                own.take(overfetch(page.limit)).collect()
-            })
-            .await?;
-        Ok(Paged::from_overfetched(rows, page.limit))
-    }
-
-    async fn references(&mut self, revision: RevisionId) -> Result<Vec<ReferenceRow>, StoreError> {
-        self.read("read references", |tables, eye| {
-            let found = tables.authoring.references.get(eye, &revision);
-            found.map_or_else(Vec::new, |found| found.rows.values().cloned().collect())
+impl List<RevisionsOf, RevisionId, RevisionId> for Session {
+    async fn list(&mut self, of: &RevisionsOf, page: &Page<RevisionId>) -> Out<Paged<RevisionId>> {
+        self.query("read revisions of head", |tables, eye| {
+            let rows = begin(revisions(tables, eye, &of.0).into_iter(), page, |row| row.0);
+            paged(rows.filter_map(|((_, id), own)| own.then_some(id)), page)
         })
         .await
     }
+}
 
-    async fn references_named(
-        &mut self,
-        cluster: ClusterId,
-        names: &BTreeSet<reference::Name>,
-    ) -> Result<Vec<ReferenceRow>, StoreError> {
-        self.read("read references by name", |tables, eye| {
-            let found = tables.authoring.references.values(eye);
-            let found = found.filter(|found| found.cluster == cluster);
-            let rows = found.flat_map(|found| names.iter().filter_map(|n| found.rows.get(n)));
-            rows.cloned().collect()
+impl Find<ReferenceFilter, ReferenceRow> for Session {
+    async fn find(&mut self, filter: &ReferenceFilter) -> Out<Vec<ReferenceRow>> {
+        self.query("read references", |tables, eye| {
+            let mut rows: Vec<&ReferenceRow> = match filter {
+                ReferenceFilter::Of(revision) => {
+                    let found = tables.authoring.references.get(eye, revision);
+                    found.into_iter().flat_map(|of| of.rows.values()).collect()
+                }
+                ReferenceFilter::Named(cluster, names) => rows_of_cluster(tables, eye, *cluster)
+                    .filter(|row| names.contains(&row.name))
+                    .collect(),
+                ReferenceFilter::Digests(cluster, digests) => {
+                    rows_of_cluster(tables, eye, *cluster)
+                        .filter(|row| digests.contains(&row.kept.keyed_digest))
+                        .collect()
+                }
+            };
+            rows.sort_by_key(|row| &row.name);
+            rows.into_iter().cloned().collect()
         })
         .await
     }
+}
 
-    async fn digest_keys(&mut self, cluster: ClusterId) -> Result<Vec<DigestKey>, StoreError> {
-        self.read("read digest keys", |tables, eye| {
+impl SourceReads for Session {
+    async fn digest_keys(&mut self, cluster: ClusterId) -> Out<Vec<DigestKey>> {
+        self.query("read digest keys", |tables, eye| {
             let rows = rows_of_cluster(tables, eye, cluster);
             let keys = rows.map(|row| {
                 (
@@ -182,21 +178,6 @@ impl SourceReads for Session {
             let keys = keys.into_iter();
             keys.map(|(name, version)| DigestKey { name, version })
                 .collect()
-        })
-        .await
-    }
-
-    async fn references_of_digests(
-        &mut self,
-        cluster: ClusterId,
-        digests: &BTreeSet<[u8; 32]>,
-    ) -> Result<Vec<ReferenceRow>, StoreError> {
-        self.read("read references by digest", |tables, eye| {
-            let rows = rows_of_cluster(tables, eye, cluster);
-            let rows = rows.filter(|row| digests.contains(&row.kept.keyed_digest));
-            let mut rows: Vec<ReferenceRow> = rows.cloned().collect();
-            rows.sort_by(|one, other| one.name.cmp(&other.name));
-            rows
         })
         .await
     }

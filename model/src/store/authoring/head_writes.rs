@@ -1,44 +1,58 @@
-//! Source revisions and their references, as a draft's transaction inserts them.
+//! Source revisions, their references and heads, as they are written.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use bronzeward_core::revision::Etag;
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AssignmentRevisionRow, Authorship, FragmentRevisionRow, ImportBaseRow, NewAssignment,
-    NewFragment, NewImportBase, NewProfile, ProfileRevisionRow, ReferenceRow, SourceWrites,
-    StoreError,
+    AssignmentRevisionRow, Authorship, FragmentRevisionRow, Guard, HeadMove, ImportBaseRow, Insert,
+    InsertWith, NewAssignment, NewFragment, NewHead, NewImportBase, NewProfile, NewReferences,
+    ProfileRevisionRow, ReferenceRow, Save, StoreError, Written,
 };
 use bronzeward_machineconfig::secret::reference::Declarations;
 use bronzeward_machineconfig::secret::sanitized::Sanitized;
-use bronzeward_words::ReferenceKind;
-use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{
-    AssignmentRevisionId, ClusterId, FragmentRevisionId, ImportBaseRevisionId, MachineId,
-    ProfileRevisionId,
+    AssignmentRevisionId, FragmentRevisionId, HeadId, ImportBaseRevisionId, MachineId,
+    ProfileRevisionId, RevisionId,
 };
+use bronzeward_words::{HeadKind, ReferenceKind};
 
-use super::rows::of;
-use super::{Fragment, Import, References};
 use crate::pg::session::Session;
 use crate::pg::{Eye, Table};
-use crate::store::authoring::draft::DRAFTS;
-use crate::store::authoring::ingestion::CLAIMS;
-use crate::store::authoring::machine::MACHINES;
-use crate::store::authoring::principal::PRINCIPALS;
+use crate::store::authoring::{Fragment, Head, Import, References};
+use crate::store::guard::Columns;
+use crate::store::kept::{Out, kept};
+use crate::store::parent::head_bits;
+use crate::store::statement::set;
 
-of!(
-    FRAGMENTS: fragments, FragmentRevisionId => Fragment, FragmentRevision, |id| id.bits()
-);
-of!(
-    IMPORT_BASES: import_bases, ImportBaseRevisionId => ImportBaseRow, ImportBaseRevision,
-    |id| id.bits()
-);
-of!(
-    PROFILES: profiles, ProfileRevisionId => ProfileRevisionRow, ProfileRevision, |id| id.bits()
-);
-of!(
-    ASSIGNMENTS: assignments, AssignmentRevisionId => AssignmentRevisionRow, AssignmentRevision,
-    |id| id.bits()
-);
+kept!(Fragment as "fragment_revision", |_: FragmentRevisionId, of| {
+    parents {
+        cluster_id: of.row.cluster,
+        draft_id: of.draft,
+        claim_id: of.claim,
+        author_id: of.row.author.principal,
+    }
+});
+
+kept!(ProfileRevisionRow as "profile_revision", |_: ProfileRevisionId, row| {
+    parents { cluster_id: row.cluster }
+});
+
+kept!(ImportBaseRow as "import_base_revision", |_: ImportBaseRevisionId, _| {});
+kept!(AssignmentRevisionRow as "assignment_revision", |_: AssignmentRevisionId, _| {});
+
+kept!(Head as "head", |id: HeadId, head| {
+    lock Head(head_bits(id))
+    checks { "mch_id_check": head.kind != HeadKind::Assignment || assigned(head).is_some() }
+    unique { "head_name_key": Some((head.kind, head.row.cluster, &head.row.subject)) }
+    parents { machine_id: assigned(head) }
+});
+
+/// The machine of an assignment's head.
+fn assigned(head: &Head) -> Option<MachineId> {
+    let machine = MachineId::parse(&head.row.subject).ok();
+    machine.filter(|_| head.kind == HeadKind::Assignment)
+}
 
 /// What a text declares but its references, which come as rows.
 fn embedded(text: &Sanitized) -> Declarations {
@@ -53,12 +67,8 @@ fn declare(declarations: &mut Declarations, rows: &[ReferenceRow]) {
     declarations.references.extend(rows);
 }
 
-impl SourceWrites for Session {
-    async fn insert_fragment(
-        &mut self,
-        new: &NewFragment,
-        text: &Sanitized,
-    ) -> Result<(), StoreError> {
+impl InsertWith<NewFragment, Sanitized> for Session {
+    async fn insert_with(&mut self, new: &NewFragment, text: &Sanitized) -> Out<()> {
         self.statement("insert fragment revision").await?;
         let row = FragmentRevisionRow {
             id: new.id,
@@ -75,28 +85,12 @@ impl SourceWrites for Session {
             draft: new.written.draft,
             claim: new.claim,
         };
-        self.insert_row(&FRAGMENTS, "fragment_revision_pkey", new.id, fragment)
-            .await?;
-        let written = &new.written;
-        self.stands(
-            |tables| &tables.authoring.clusters,
-            &written.cluster,
-            "fragment_revision_cluster_id_fkey",
-        )?;
-        self.parent(&DRAFTS, &written.draft, "fragment_revision_draft_id_fkey")
-            .await?;
-        self.parent(&CLAIMS, &new.claim, "fragment_revision_claim_id_fkey")
-            .await?;
-        let author = written.by.principal;
-        self.parent(&PRINCIPALS, &author, "fragment_revision_author_id_fkey")
-            .await
+        self.add_row(new.id, fragment).await
     }
+}
 
-    async fn insert_import_base(
-        &mut self,
-        new: &NewImportBase,
-        text: &Sanitized,
-    ) -> Result<(), StoreError> {
+impl InsertWith<NewImportBase, Sanitized> for Session {
+    async fn insert_with(&mut self, new: &NewImportBase, text: &Sanitized) -> Out<()> {
         self.statement("insert import base").await?;
         let written = &new.written;
         let row = ImportBaseRow {
@@ -111,31 +105,28 @@ impl SourceWrites for Session {
             author: written.by,
             created_at: written.at,
         };
-        self.insert_row(&IMPORT_BASES, "import_base_revision_pkey", new.id, row)
-            .await?;
+        self.add_row(new.id, row).await?;
         let import = Import {
             draft: written.draft,
             claim: new.claim,
             adoption: new.adoption,
             baseline: new.baseline.clone(),
         };
-        self.write(|db, me, _| db.put(me, |t| &mut t.authoring.imports, new.id, import))?;
-        self.parent(
-            &DRAFTS,
-            &written.draft,
-            "import_base_revision_draft_id_fkey",
-        )
-        .await?;
-        self.parent(&CLAIMS, &new.claim, "import_base_revision_claim_id_fkey")
+        self.put(new.id, import)?;
+        self.follow("import_base_revision_draft_id_fkey", written.draft.into())
+            .await?;
+        self.follow("import_base_revision_claim_id_fkey", new.claim.into())
             .await?;
         let author = written.by.principal;
-        self.parent(&PRINCIPALS, &author, "import_base_revision_author_id_fkey")
+        self.follow("import_base_revision_author_id_fkey", author.into())
             .await?;
         let name = "import_base_revision_cluster_id_machine_id_fkey";
         self.machine_of(written, new.machine, name).await
     }
+}
 
-    async fn insert_profile(&mut self, new: &NewProfile) -> Result<(), StoreError> {
+impl Insert<NewProfile> for Session {
+    async fn insert(&mut self, new: &NewProfile) -> Out<()> {
         self.statement("insert profile revision").await?;
         let written = &new.written;
         let row = ProfileRevisionRow {
@@ -146,17 +137,12 @@ impl SourceWrites for Session {
             author: written.by,
             created_at: written.at,
         };
-        self.insert_row(&PROFILES, "profile_revision_pkey", new.id, row)
-            .await?;
-        self.stands(
-            |tables| &tables.authoring.clusters,
-            &written.cluster,
-            "profile_revision_cluster_id_fkey",
-        )?;
-        self.parent(&DRAFTS, &written.draft, "profile_revision_draft_id_fkey")
+        self.add_row(new.id, row).await?;
+
+        self.follow("profile_revision_draft_id_fkey", written.draft.into())
             .await?;
         let author = written.by.principal;
-        self.parent(&PRINCIPALS, &author, "profile_revision_author_id_fkey")
+        self.follow("profile_revision_author_id_fkey", author.into())
             .await?;
         if new.content.fragments.is_empty() {
             return Ok(());
@@ -164,12 +150,14 @@ impl SourceWrites for Session {
         self.statement("insert profile pins").await?;
         for pin in &new.content.fragments {
             let name = "profile_pin_fragment_revision_id_fkey";
-            self.stands(|tables| &tables.authoring.fragments, pin, name)?;
+            self.check(name, self.version::<_, Fragment>(pin).is_some())?;
         }
         Ok(())
     }
+}
 
-    async fn insert_assignment(&mut self, new: &NewAssignment) -> Result<(), StoreError> {
+impl Insert<NewAssignment> for Session {
+    async fn insert(&mut self, new: &NewAssignment) -> Out<()> {
         self.statement("insert assignment revision").await?;
         let written = &new.written;
         let row = AssignmentRevisionRow {
@@ -180,12 +168,11 @@ impl SourceWrites for Session {
             author: written.by,
             created_at: written.at,
         };
-        self.insert_row(&ASSIGNMENTS, "assignment_revision_pkey", new.id, row)
-            .await?;
-        self.parent(&DRAFTS, &written.draft, "assignment_revision_draft_id_fkey")
+        self.add_row(new.id, row).await?;
+        self.follow("assignment_revision_draft_id_fkey", written.draft.into())
             .await?;
         let author = written.by.principal;
-        self.parent(&PRINCIPALS, &author, "assignment_revision_author_id_fkey")
+        self.follow("assignment_revision_author_id_fkey", author.into())
             .await?;
         let name = "assignment_revision_cluster_id_machine_id_fkey";
         self.machine_of(written, new.machine, name).await?;
@@ -207,13 +194,11 @@ impl SourceWrites for Session {
         }
         Ok(())
     }
+}
 
-    async fn insert_references(
-        &mut self,
-        revision: RevisionId,
-        cluster: ClusterId,
-        rows: &[ReferenceRow],
-    ) -> Result<(), StoreError> {
+impl Insert<NewReferences> for Session {
+    async fn insert(&mut self, new: &NewReferences) -> Out<()> {
+        let (revision, cluster, rows) = (new.revision, new.cluster, &new.rows);
         if rows.is_empty() {
             return Ok(());
         }
@@ -239,18 +224,39 @@ impl SourceWrites for Session {
                 return self.fail(StoreError::Unique("reference_row_pkey"));
             }
         }
-        self.write(|db, me, _| db.put(me, |t| &mut t.authoring.references, revision, all))
+        self.put(revision, all)
+    }
+}
+
+impl InsertWith<NewHead, DbTime> for Session {
+    async fn insert_with(&mut self, new: &NewHead, at: &DbTime) -> Out<()> {
+        let (row, kind) = (new.row(*at), new.kind);
+        self.add("insert head", new.id, Head { row, kind }).await
+    }
+}
+
+impl Save<HeadId, HeadMove> for Session {
+    async fn save(&mut self, of: HeadId, guard: &Guard, to: HeadMove) -> Out<Written> {
+        let fits = |head: &Head, now| {
+            let columns = Columns {
+                revision: Some(head.row.etag.revision.0),
+                ..Columns::default()
+            };
+            columns.satisfy(guard, now)
+        };
+        let next = |Head { row, .. }: &mut Head| {
+            row.revision = to.revision;
+            set(&mut row.layer, to.layer);
+            row.etag = Etag::new(row.etag.revision.next(), to.token);
+        };
+        self.update_if("advance head", of, fits, next).await
     }
 }
 
 impl Session {
     /// Completes a revision's row by its references, which its own transaction inserts and
     /// no other may.
-    fn declare_references(
-        &mut self,
-        revision: RevisionId,
-        rows: &[ReferenceRow],
-    ) -> Result<(), StoreError> {
+    fn declare_references(&mut self, revision: RevisionId, rows: &[ReferenceRow]) -> Out<()> {
         const WRITER: &str = "reference_row_same_writer";
         match revision {
             RevisionId::Fragment(id) => {
@@ -259,7 +265,7 @@ impl Session {
                     return self.fail(StoreError::Integrity(WRITER));
                 };
                 declare(&mut fragment.row.declarations, rows);
-                self.write(|db, me, _| db.put(me, |t| &mut t.authoring.fragments, id, fragment))
+                self.put(id, fragment)
             }
             RevisionId::ImportBase(id) => {
                 let own = self.look(|tables, eye| own(&tables.authoring.import_bases, eye, &id));
@@ -267,7 +273,7 @@ impl Session {
                     return self.fail(StoreError::Integrity(WRITER));
                 };
                 declare(&mut base.declarations, rows);
-                self.write(|db, me, _| db.put(me, |t| &mut t.authoring.import_bases, id, base))
+                self.put(id, base)
             }
             RevisionId::Assignment(_) | RevisionId::Profile(_) => {
                 self.fail(StoreError::Integrity(WRITER))
@@ -281,13 +287,13 @@ impl Session {
         written: &Authorship,
         machine: MachineId,
         constraint: &'static str,
-    ) -> Result<(), StoreError> {
+    ) -> Out<()> {
         let here = self.look(|tables, eye| {
             let row = tables.authoring.machines.get(eye, &machine);
             row.is_some_and(|row| row.cluster == written.cluster)
         });
         self.check(constraint, here)?;
-        self.parent(&MACHINES, &machine, constraint).await
+        self.follow(constraint, machine.into()).await
     }
 }
 

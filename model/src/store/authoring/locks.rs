@@ -7,58 +7,55 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bronzeward_core::dependency::status::Progress;
+use bronzeward_core::principal::Principal;
 use bronzeward_core::recovery::Installation;
+use bronzeward_core::release::StatusRow;
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{DependencyRow, LockMode, Locks, Select, StoreError};
-use bronzeward_engine::rows::{
-    ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
-};
-use bronzeward_words::id::HeadId;
-use bronzeward_words::id::{
-    ApprovalId, ClusterId, DependencyId, DraftId, IngestionId, OperationId, PlanId, PrincipalId,
-};
+use bronzeward_engine::ports::store::{LockMode, Locks, RequestReads, Select, StoreError, runs};
+use bronzeward_engine::rows::{HeadRow, MachineRow, PrincipalRow};
+use bronzeward_words::id::{ClusterId, HeadId, PrincipalId};
 
-use super::Head;
-use super::rows::{digest, head_bits, of};
 use crate::pg::session::Session;
 use crate::pg::{Class, Lockable, Relation};
-use crate::store::authoring::draft::DRAFTS;
-use crate::store::authoring::ingestion::CLAIMS;
-use crate::store::authoring::machine::{MACHINE_STATES, MACHINES};
-use crate::store::authoring::principal::PRINCIPALS;
+use crate::store::authoring::Head;
+use crate::store::kept::Out;
 
-of!(INSTALLATION: installation, () => Installation, Installation, |()| 0);
-of!(HEADS: heads, HeadId => Head, Head, head_bits);
+/// 128 bits of some text, the same in every run: FNV-1a over its parts with their lengths.
+pub(super) fn digest(parts: &[&str]) -> u128 {
+    let mut hash: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
+    let mut add = |bytes: &[u8]| {
+        for byte in bytes {
+            hash ^= u128::from(*byte);
+            hash = hash.wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b);
+        }
+    };
+    for part in parts {
+        add(&part.len().to_be_bytes());
+        add(part.as_bytes());
+    }
+    hash
+}
 
-/// Cuts rows into runs of one mode, keeping the order of the identifiers.
-fn runs<K: Ord + Copy>(rows: &BTreeMap<K, Option<LockMode>>) -> Vec<(Option<LockMode>, Vec<K>)> {
-    let mut runs: Vec<(Option<LockMode>, Vec<K>)> = Vec::new();
-    for (key, mode) in rows {
-        match runs.last_mut() {
-            Some((last, keys)) if last == mode => keys.push(*key),
-            _ => runs.push((*mode, vec![*key])),
+impl Session {
+    /// No process of a world stands still for so long that a server would end its session.
+    async fn limited(&mut self, most: Option<Duration>) -> Out<()> {
+        match most {
+            Some(_) => self.statement("limit itself").await,
+            None => Ok(()),
         }
     }
-    runs
 }
 
 impl Locks for Session {
-    async fn lock_key(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-    ) -> Result<(), StoreError> {
+    async fn lock_key(&mut self, principal: PrincipalId, key: &IdempotencyKey) -> Out<()> {
         self.statement("lock key").await?;
-        let name = digest(&[&principal.bits().to_be_bytes(), key.as_str().as_bytes()]);
+        let name = digest(&[principal.as_str(), key.as_str()]);
         let lock = Lockable::Advisory(Class::Key, name);
         self.lock(lock, LockMode::Update).await
     }
 
-    async fn lock_installation(
-        &mut self,
-        mode: Option<LockMode>,
-    ) -> Result<Installation, StoreError> {
+    async fn lock_installation(&mut self, mode: Option<LockMode>) -> Out<Installation> {
         if let Some(mode) = mode {
             let hold = match mode {
                 LockMode::Update => LockMode::Update,
@@ -69,7 +66,7 @@ impl Locks for Session {
             self.lock(lock, hold).await?;
         }
         self.statement("lock installation").await?;
-        let mut rows = self.select_keys(&INSTALLATION, [()], mode).await?;
+        let mut rows = self.select_for(vec![()], mode).await?;
         rows.pop().ok_or(StoreError::Fault)
     }
 
@@ -78,110 +75,47 @@ impl Locks for Session {
         select: &Select,
         row_mode: Option<LockMode>,
         state_mode: Option<LockMode>,
-    ) -> Result<Vec<MachineRow>, StoreError> {
+    ) -> Out<Vec<MachineRow>> {
         self.statement("lock machines").await?;
-        let machines = match select {
-            Select::Ids(ids) => {
-                let ids = ids.iter().copied();
-                self.select_keys(&MACHINES, ids, row_mode).await?
-            }
-            Select::Cluster(cluster) => {
-                let of = |row: &MachineRow| row.cluster == *cluster;
-                self.select_rows(
-                    &MACHINES,
-                    |table, eye| {
-                        let rows = table.iter(eye).filter(|(_, row)| of(row));
-                        rows.map(|(id, _)| *id).collect()
-                    },
-                    row_mode,
-                )
-                .await?
-            }
-            Select::All => {
-                self.select_rows(
-                    &MACHINES,
-                    |table, eye| table.iter(eye).map(|(id, _)| *id).collect(),
-                    row_mode,
-                )
-                .await?
-            }
-        };
-        // By a statement of its own: a join would give what it saw before it waited.
-        self.statement("lock machine states").await?;
-        let ids: Vec<_> = machines.iter().map(|machine| machine.id).collect();
-        let states = self.select_keys(&MACHINE_STATES, ids, state_mode).await?;
-        self.with_clusters(machines, states).await
+        let ids = self.look(|tables, eye| {
+            let rows = tables.authoring.machines.values(eye);
+            let rows = rows.filter(|row| match select {
+                Select::Ids(ids) => ids.contains(&row.id),
+                Select::Cluster(of) => row.cluster == *of,
+                Select::All => true,
+            });
+            rows.map(|row| row.id).collect()
+        });
+        let machines = self.select_for(ids, row_mode).await?;
+        self.with_states("lock machine states", machines, state_mode)
+            .await
     }
 
     async fn lock_heads(
         &mut self,
         heads: &BTreeMap<HeadId, Option<LockMode>>,
-    ) -> Result<Vec<HeadRow>, StoreError> {
+    ) -> Out<Vec<HeadRow>> {
         let mut rows = Vec::new();
         for (mode, ids) in runs(heads) {
             self.statement("lock heads").await?;
-            rows.extend(self.select_keys(&HEADS, ids, mode).await?);
+            rows.extend(self.select_for::<_, Head>(ids, mode).await?);
         }
         Ok(rows.into_iter().map(|head| head.row).collect())
-    }
-
-    async fn lock_draft(
-        &mut self,
-        draft: DraftId,
-        mode: LockMode,
-    ) -> Result<Option<DraftRow>, StoreError> {
-        self.statement("lock draft").await?;
-        let mut rows = self.select_keys(&DRAFTS, [draft], Some(mode)).await?;
-        Ok(rows.pop())
-    }
-
-    async fn lock_claims(
-        &mut self,
-        claims: &BTreeSet<IngestionId>,
-        mode: Option<LockMode>,
-    ) -> Result<Vec<ClaimRow>, StoreError> {
-        self.statement("lock claims").await?;
-        let ids = claims.iter().copied();
-        self.select_keys(&CLAIMS, ids, mode).await
     }
 
     async fn lock_principals(
         &mut self,
         principals: &BTreeMap<PrincipalId, Option<LockMode>>,
-    ) -> Result<Vec<PrincipalRow>, StoreError> {
+    ) -> Out<Vec<PrincipalRow>> {
         let mut rows = Vec::new();
         for (mode, ids) in runs(principals) {
             self.statement("lock principals").await?;
-            rows.extend(self.select_keys(&PRINCIPALS, ids, mode).await?);
+            rows.extend(self.select_for::<_, Principal>(ids, mode).await?);
         }
         self.with_tokens(rows).await
     }
 
-    async fn lock_approvals(
-        &mut self,
-        approvals: &BTreeSet<ApprovalId>,
-        mode: Option<LockMode>,
-    ) -> Result<Vec<ApprovalRow>, StoreError> {
-        self.lock_approval_rows(approvals, mode).await
-    }
-
-    async fn lock_plan_states(
-        &mut self,
-        plans: &BTreeSet<PlanId>,
-        mode: Option<LockMode>,
-    ) -> Result<Vec<PlanStateRow>, StoreError> {
-        self.lock_plan_state_rows(plans, mode).await
-    }
-
-    async fn lock_operations(
-        &mut self,
-        operations: &BTreeSet<OperationId>,
-        mode: Option<LockMode>,
-    ) -> Result<Vec<OperationRow>, StoreError> {
-        self.lock_operation_rows(operations, mode).await
-    }
-
-    async fn lock_rollout(&mut self, cluster: ClusterId) -> Result<(), StoreError> {
+    async fn lock_rollout(&mut self, cluster: ClusterId) -> Out<()> {
         self.statement("lock rollout").await?;
         // The row is made with its cluster and never written.
         let stands = |tables: &crate::pg::Tables, eye| {
@@ -195,42 +129,46 @@ impl Locks for Session {
             .await
     }
 
-    async fn lock_dependency(
+    async fn hold_statuses(
         &mut self,
-        dependency: DependencyId,
+        objects: &BTreeSet<String>,
         mode: Option<LockMode>,
-    ) -> Result<Option<DependencyRow>, StoreError> {
-        self.dependency_locked(dependency, mode).await
+    ) -> Out<Vec<StatusRow>> {
+        self.statuses("hold statuses", objects, mode).await
     }
 
-    async fn try_lock_alert_log(&mut self, most: Option<Duration>) -> Result<bool, StoreError> {
-        self.alert_log_tried(most).await
+    async fn try_lock_alert_log(&mut self, most: Option<Duration>) -> Out<bool> {
+        self.limited(most).await?;
+        self.statement("try to log").await?;
+        self.write(|db, id, _| db.locks.try_advisory(id, Class::AlertLog, 0))
     }
 
     async fn lock_monitor(
         &mut self,
         mode: Option<LockMode>,
         most: Option<Duration>,
-    ) -> Result<Progress, StoreError> {
-        self.monitor_locked(mode, most).await
+    ) -> Out<Progress> {
+        self.limited(most).await?;
+        let mut rows = self.locked("lock monitor", &[()].into(), mode).await?;
+        rows.pop().ok_or(StoreError::Fault)
     }
 
-    async fn lock_acts(&mut self, ordered: bool) -> Result<DbTime, StoreError> {
+    async fn lock_acts(&mut self, ordered: bool) -> Out<DbTime> {
         if ordered {
             self.statement("queue to record").await?;
             let lock = Lockable::Advisory(Class::Acts, 0);
             self.lock(lock, LockMode::Update).await?;
         }
-        Locks::now(self).await
+        self.clock().await
     }
 
-    async fn now(&mut self) -> Result<DbTime, StoreError> {
-        self.statement("read the time").await?;
-        Ok(Session::now(self))
-    }
-
-    async fn began(&mut self) -> Result<DbTime, StoreError> {
+    async fn began(&mut self) -> Out<DbTime> {
         self.statement("read the beginning").await?;
         self.began_at()
+    }
+
+    async fn check_release(&mut self) -> Out<()> {
+        self.statement("check release").await?;
+        self.check_deferred()
     }
 }

@@ -11,7 +11,7 @@ mod locks;
 mod machine;
 mod principal;
 mod request;
-mod rows;
+mod token;
 
 use std::collections::BTreeMap;
 
@@ -22,17 +22,16 @@ use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
     ActRow, AssignmentRevisionRow, ClusterRow, EndpointChange, EntryKind, EntryOfDraft,
-    FragmentRevisionRow, IdempotencyRecord, ImportBaseRow, ProfileRevisionRow, ReferenceRow,
-    StoreError,
+    FragmentRevisionRow, ImportBaseRow, NewIdentityRevocation, ProfileRevisionRow, ReferenceRow,
 };
 use bronzeward_engine::rows::{ClaimRow, DraftRow, HeadRow, MachineRow, MachineStateRow};
 use bronzeward_machineconfig::secret::envelope::Baseline;
 use bronzeward_machineconfig::secret::reference;
 use bronzeward_words::HeadKind;
-use bronzeward_words::id::RevisionId;
 use bronzeward_words::id::{
     ActId, AssignmentRevisionId, ClusterId, DraftId, EpochId, FragmentRevisionId, HeadId,
-    ImportBaseRevisionId, IngestionId, MachineId, PrincipalId, ProfileRevisionId, TokenId,
+    ImportBaseRevisionId, IngestionId, MachineId, PrincipalId, ProfileRevisionId, RevisionId,
+    TokenId,
 };
 
 use crate::pg::Row;
@@ -40,10 +39,15 @@ use crate::pg::tables::tables;
 use crate::sched::ProcessId;
 use crate::sim::State;
 use crate::store::execution::founded;
+use crate::store::kept::Out;
+
+pub use bronzeward_engine::ports::store::Idempotent;
+pub(crate) use draft::entries;
+pub(crate) use head::author;
 
 tables! {
     /// Installation, principals, inventory, drafts, sources and claims.
-    Authoring {
+    Authoring in authoring {
         installation: () => Installation,
         cursor_key: () => CursorKey,
         /// By their sequence, which is the order in which they were recorded.
@@ -51,7 +55,7 @@ tables! {
         act_order: ActId => Sequence,
         idempotency: (PrincipalId, IdempotencyKey) => Idempotent,
         principals: PrincipalId => Principal,
-        identity_revocations: PrincipalId => DbTime,
+        identity_revocations: PrincipalId => NewIdentityRevocation,
         tokens: TokenId => TokenOf,
         clusters: ClusterId => ClusterRow,
         /// Their states stand in `machine_states`, their Talos clusters in `clusters`; what a
@@ -85,14 +89,6 @@ pub struct Act {
 /// An act's place in the order of recording.
 #[derive(Clone, Copy, Debug)]
 pub struct Sequence(pub i64);
-
-#[derive(Clone, Debug)]
-pub struct Idempotent {
-    pub principal: PrincipalId,
-    pub key: IdempotencyKey,
-    pub record: IdempotencyRecord,
-    pub at: DbTime,
-}
 
 #[derive(Clone, Debug)]
 pub struct TokenOf {
@@ -133,7 +129,7 @@ pub struct Head {
 
 impl Row<()> for CursorKey {}
 impl Row<ActId> for Sequence {}
-impl Row<PrincipalId> for DbTime {}
+impl Row<PrincipalId> for NewIdentityRevocation {}
 impl Row<ClusterId> for ClusterRow {}
 impl Row<(MachineId, i64)> for EndpointChange {}
 impl Row<FragmentRevisionId> for Fragment {}
@@ -143,7 +139,7 @@ impl Row<AssignmentRevisionId> for AssignmentRevisionRow {}
 
 /// Leaves an empty database as `bronzeward migrate` does: the installation's row with its
 /// first epoch, and the key that cursors are sealed with.
-pub fn found(state: &mut State, epoch: EpochId, cursor_key: [u8; 32]) -> Result<(), StoreError> {
+pub fn found(state: &mut State, epoch: EpochId, cursor_key: [u8; 32]) -> Out<()> {
     let now = state.sched.now();
     let db = &mut state.db;
     let id = db.begin(ProcessId::WORLD, now);

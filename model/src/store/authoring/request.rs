@@ -5,99 +5,94 @@ use bronzeward_core::recovery::Installation;
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    ActRow, IdempotencyRecord, RequestReads, RequestWrites, StoreError,
+    ActFilter, ActRow, IdempotencyRecord, Idempotent, InsertWith, List, Page, Paged, Read,
+    RequestKey, RequestReads, StoreError,
 };
-use bronzeward_words::id::PrincipalId;
+use bronzeward_words::id::{ActId, PrincipalId};
 
-use super::{Act, Idempotent, Sequence};
 use crate::pg::session::Session;
-use crate::pg::{Relation, Tables, TxId};
-use crate::store::authoring::principal::PRINCIPALS;
+use crate::store::authoring::{Act, Sequence};
+use crate::store::kept::{Out, inserted, kept};
+use crate::store::page::{begin, paged};
+
+kept!(Installation as "installation_state", |_: (), _| { lock Installation(0) });
+
+kept!(Idempotent as "idempotency_record", |_: (PrincipalId, IdempotencyKey), row| {
+    checks { "idempotency_record_status_check": (200..=499).contains(&row.record.status) }
+    parents {
+        principal_id: row.principal,
+        operation_id: row.record.operation,
+        act_id: row.record.act,
+    }
+});
+
+inserted!(Idempotent, "insert idempotency record", |new| (
+    new.principal,
+    new.key.clone()
+));
+
+impl Read<RequestKey, IdempotencyRecord> for Session {
+    async fn read(&mut self, RequestKey(of, key): RequestKey) -> Out<Option<IdempotencyRecord>> {
+        self.statement("read idempotency record").await?;
+        let found = self.version::<_, Idempotent>(&(of, key));
+        Ok(found.map(|row| row.record.clone()))
+    }
+}
+
+impl List<ActFilter, ActId, ActRow> for Session {
+    async fn list(&mut self, filter: &ActFilter, page: &Page<ActId>) -> Out<Paged<ActRow>> {
+        let fits = |row: &ActRow| {
+            let action = filter.action.as_deref();
+            filter.principal.is_none_or(|by| row.principal == by)
+                && action.is_none_or(|action| row.action == action)
+                && filter.since.is_none_or(|since| row.at >= since)
+        };
+        self.query("read acts", |tables, eye| {
+            let acts = tables.authoring.acts.iter(eye);
+            let acts = acts.map(|(number, act)| (*number, &act.row));
+            let acts = begin(acts, &page.by_time(), |(number, row)| (*number, row.id));
+            let acts = acts.map(|(_, row)| row).filter(|row| fits(row));
+            paged(acts.cloned(), page)
+        })
+        .await
+    }
+}
 
 impl RequestReads for Session {
-    async fn installation(&mut self) -> Result<Installation, StoreError> {
+    async fn installation(&mut self) -> Out<Installation> {
         let row = self
-            .read("read installation", |tables, eye| {
+            .query("read installation", |tables, eye| {
                 tables.authoring.installation.get(eye, &()).copied()
             })
             .await?;
         row.ok_or(StoreError::Fault)
     }
 
-    async fn idempotency_record(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-    ) -> Result<Option<IdempotencyRecord>, StoreError> {
-        let of = (principal, key.clone());
-        self.read("read idempotency record", |tables, eye| {
-            let row = tables.authoring.idempotency.get(eye, &of);
-            row.map(|row| row.record.clone())
-        })
-        .await
+    async fn clock(&mut self) -> Out<DbTime> {
+        self.statement("read the time").await?;
+        Ok(Session::now(self))
+    }
+
+    async fn cursor_key(&mut self) -> Out<[u8; 32]> {
+        let key = self
+            .query("read cursor key", |tables, eye| {
+                tables.authoring.cursor_key.get(eye, &()).map(|key| key.0)
+            })
+            .await?;
+        key.ok_or(StoreError::Fault)
     }
 }
 
-impl RequestWrites for Session {
-    async fn insert_idempotency_record(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-        record: &IdempotencyRecord,
-        at: DbTime,
-    ) -> Result<(), StoreError> {
-        self.statement("insert idempotency record").await?;
-        let status = (200..=499).contains(&record.status);
-        self.check("idempotency_record_status_check", status)?;
-        let of = (principal, key.clone());
-        let taken = |tables: &Tables, me: TxId| tables.authoring.idempotency.key_taken(me, &of);
-        self.unique("idempotency_record_pkey", taken).await?;
-        let row = Idempotent {
-            principal,
-            key: key.clone(),
-            record: record.clone(),
-            at,
-        };
-        self.write(|db, me, _| db.put(me, |t| &mut t.authoring.idempotency, of, row))?;
-        self.parent(
-            &PRINCIPALS,
-            &principal,
-            "idempotency_record_principal_id_fkey",
-        )
-        .await?;
-        let operation = record.operation;
-        self.refer(operation.map(|id| (Relation::Operation, id.bits())))
-            .await?;
-        self.await_act(record.act, "idempotency_record_act_id_fkey")
-    }
-
-    async fn insert_act(&mut self, entry: &ActEntry, at: DbTime) -> Result<(), StoreError> {
+impl InsertWith<ActEntry, DbTime> for Session {
+    async fn insert_with(&mut self, new: &ActEntry, at: &DbTime) -> Out<()> {
         self.statement("insert act").await?;
-        let shape = entry.key.is_some() == entry.request.is_some();
-        self.check("act_request", shape)?;
-        let id = entry.id;
-        let taken = |tables: &Tables, me: TxId| tables.authoring.act_order.key_taken(me, &id);
-        self.unique("act_pkey", taken).await?;
-        let row = ActRow {
-            id,
-            principal: entry.actor.principal,
-            kind: entry.actor.kind,
-            // Only the operator's own tool acts without a request, and it has no role.
-            role: entry.request.map(|_| entry.actor.role),
-            action: entry.action.as_str().to_owned(),
-            subjects: entry.subjects.clone(),
-            request: entry.request,
-            epoch: entry.epoch,
-            at,
-        };
-        let key = entry.key.clone();
-        self.write(|db, me, _| {
-            let place = db.tables.next_number();
-            db.put(me, |t| &mut t.authoring.acts, place, Act { row, key });
-            db.put(me, |t| &mut t.authoring.act_order, id, Sequence(place));
-        })?;
-        let principal = entry.actor.principal;
-        self.parent(&PRINCIPALS, &principal, "act_principal_id_fkey")
+        self.check("act_request", new.key.is_some() == new.request.is_some())?;
+        self.free::<_, Sequence>(&new.id, "act_pkey").await?;
+        let (row, key) = (ActRow::of(new, *at), new.key.clone());
+        let place = self.next_number()?;
+        self.put(place, Act { row, key })?;
+        self.put(new.id, Sequence(place))?;
+        self.follow("act_principal_id_fkey", new.actor.principal.into())
             .await
     }
 }

@@ -3,25 +3,23 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::preflight::EarlierFailure;
-use bronzeward_engine::ports::store::{ContinuationReads, ContinuationWrites, NewContinuation};
+use bronzeward_engine::ports::store::{ContinuationReads, NewContinuation};
 use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{OperationId, ReleaseId};
 
-use super::Out;
-use super::statement::kept;
-use super::timeline::entries_of;
 use crate::pg::Row;
 use crate::pg::session::Session;
+use crate::store::execution::timeline::entries_of;
+use crate::store::kept::{Out, inserted, kept};
 
 impl Row<OperationId> for NewContinuation {}
-kept!(NewContinuation, OperationId => execution.continuations;);
 
 impl ContinuationReads for Session {
     async fn earlier_failures(
         &mut self,
         releases: &BTreeSet<ReleaseId>,
     ) -> Out<BTreeMap<ReleaseId, EarlierFailure>> {
-        self.read("read earlier failures", |tables, eye| {
+        self.query("read earlier failures", |tables, eye| {
             let rows = &tables.execution;
             let mut latest = BTreeMap::new();
             for one in rows.operations.values(eye) {
@@ -55,11 +53,8 @@ impl ContinuationReads for Session {
     }
 }
 
-impl ContinuationWrites for Session {
-    async fn insert_continuation(&mut self, new: &NewContinuation) -> Out<()> {
-        self.statement("insert continuation").await?;
-        self.insert_kept(new.failure, new.clone(), "release_continuation_pkey")
-            .await?;
-        self.await_act_of(new.act, "release_continuation_act_id_fkey")
-    }
-}
+kept!(NewContinuation as "release_continuation", |_: OperationId, row| {
+    parents { act_id: row.act }
+});
+
+inserted!(NewContinuation, "insert continuation", |new| new.failure);

@@ -2,23 +2,24 @@
 //! monitor's row.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
-use bronzeward_core::dependency::Class;
 use bronzeward_core::dependency::status::{Progress, Status};
+use bronzeward_core::release::StatusRow;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AlertRow, Dependency, DependencyAlert, DependencyReads, DependencyRow, DependencyWrites,
-    LockMode, MonitorStep, Page, Paged,
+    AlertRow, AlertsOf, Dependency, DependencyAlert, DependencyReads, DependencyRow, DependentsOf,
+    Find, InClasses, Insert, InsertWith, List, Lock, LockMode, MonitorStep, Page, Paged, Seed, Set,
+    StoreError, TheMonitor, VersionsOf,
 };
 use bronzeward_words::id::{DependencyAlertId, DependencyId, ReleaseId};
 
-use super::release::MachineOfRelease;
-use super::statement::{kept, one, overfetch, row};
-use super::{Out, Release};
 use crate::change::watched;
 use crate::pg::session::Session;
-use crate::pg::{Eye, Relation, Row, Tables};
+use crate::pg::{Eye, Relation, Row, Tables, Taken, TxId};
+use crate::store::execution::release::MachineOfRelease;
+use crate::store::kept::{Out, kept, read_by};
+use crate::store::page::paged;
+use crate::store::parent::Parent;
 
 /// An alert with its number.
 #[derive(Clone, Debug)]
@@ -32,15 +33,20 @@ pub struct Alerted {
 pub struct Numbered(i64);
 
 impl Row<DependencyAlertId> for Numbered {}
+impl Row<Dependency> for DependencyId {}
 watched!(DependencyRow, DependencyId, Status);
 watched!(Alerted, i64, DependencyAlert);
 watched!(Progress, (), Monitor);
 
-kept!(
-    Alerted, i64 => execution.alerts;
-    Numbered, DependencyAlertId => execution.alert_numbers;
-    Progress, () => execution.monitor;
-);
+kept!(Numbered as "dependency_alert", |_: DependencyAlertId, _| {});
+kept!(Progress as "dependency_monitor", |_: (), _| { lock Monitor(0) });
+
+kept!(DependencyRow as "dependency_status", |id: DependencyId, row| {
+    lock Status(id.bits())
+    checks { "dependency_status_times": row.status.recorded_at >= row.status.observed_from }
+});
+
+read_by!(DependencyId => DependencyRow, "read dependency");
 
 /// The monitor's row of an installation that begins.
 pub(crate) fn founded(now: DbTime) -> Progress {
@@ -51,8 +57,6 @@ pub(crate) fn founded(now: DbTime) -> Progress {
         logged: 0,
     }
 }
-
-const MONITOR: (Relation, u128) = (Relation::Monitor, 0);
 
 /// Whether a machine of a release needs a version.
 pub(crate) fn depends(of: &MachineOfRelease, on: &Dependency) -> bool {
@@ -71,48 +75,113 @@ fn dependents(tables: &Tables, eye: Eye, on: &Dependency) -> BTreeSet<ReleaseId>
     of.map(|machine| machine.release).collect()
 }
 
-impl DependencyReads for Session {
-    async fn dependencies(
+/// Keys of one page in the order of the key.
+fn after<K>(page: &Page<K>) -> (std::ops::Bound<&K>, std::ops::Bound<&K>) {
+    let low = page
+        .after
+        .as_ref()
+        .map_or(std::ops::Bound::Unbounded, std::ops::Bound::Excluded);
+    (low, std::ops::Bound::Unbounded)
+}
+
+/// The status rows of objects, by identifier.
+fn of_objects(tables: &Tables, eye: Eye, objects: &BTreeSet<String>) -> Vec<DependencyId> {
+    let mut ids: Vec<DependencyId> = Vec::new();
+    for object in objects {
+        let first = Dependency {
+            object: object.clone(),
+            version: i64::MIN,
+            created: String::new(),
+        };
+        let versions = tables.execution.versions.range(eye, first..);
+        let versions = versions.take_while(|(key, _)| key.object == *object);
+        ids.extend(versions.map(|(_, id)| *id));
+    }
+    ids.sort();
+    ids
+}
+
+/// Whether a version's row is there, another under its identifier, or another of its number
+/// where a number is one version's.
+fn seeded(tables: &Tables, me: TxId, seed: &DependencyRow) -> Taken {
+    let (versions, statuses) = (&tables.execution.versions, &tables.execution.statuses);
+    let named = match statuses.key_taken(me, &seed.id) {
+        Taken::Free => versions.key_taken(me, &seed.dependency),
+        found => found,
+    };
+    match named {
+        Taken::Free if seed.kv => statuses.taken(me, None, 0, |row: &DependencyRow| {
+            row.kv
+                && row.dependency.version == seed.dependency.version
+                && row.dependency.object == seed.dependency.object
+        }),
+        found => found,
+    }
+}
+
+impl Session {
+    pub(crate) async fn statuses(
         &mut self,
-        classes: &[Class],
+        what: &'static str,
+        objects: &BTreeSet<String>,
+        mode: Option<LockMode>,
+    ) -> Out<Vec<StatusRow>> {
+        self.statement(what).await?;
+        let ids = self.look(|tables, eye| of_objects(tables, eye, objects));
+        let rows = self.select_for(ids, mode).await?;
+        Ok(rows.into_iter().map(DependencyRow::compared).collect())
+    }
+}
+
+impl Find<VersionsOf, StatusRow> for Session {
+    async fn find(&mut self, of: &VersionsOf) -> Out<Vec<StatusRow>> {
+        self.statuses("read statuses", &of.0, None).await
+    }
+}
+
+impl Lock<DependencyId, DependencyRow> for Session {
+    async fn lock_rows(
+        &mut self,
+        ids: &BTreeSet<DependencyId>,
+        mode: Option<LockMode>,
+    ) -> Out<Vec<DependencyRow>> {
+        self.locked("lock dependency", ids, mode).await
+    }
+}
+
+impl List<InClasses, DependencyId, DependencyRow> for Session {
+    async fn list(
+        &mut self,
+        InClasses(classes): &InClasses,
         page: &Page<DependencyId>,
     ) -> Out<Paged<DependencyRow>> {
-        self.read("list dependencies", |tables, eye| {
+        self.query("list dependencies", |tables, eye| {
             let rows = tables.execution.statuses.range(eye, after(page));
             let rows = rows.map(|(_, row)| row);
             let rows = rows.filter(|row| classes.is_empty() || classes.contains(&row.status.class));
-            let rows = rows.take(overfetch(page)).cloned();
-            Paged::from_overfetched(rows.collect(), page.limit)
+            paged(rows.cloned(), page)
         })
         .await
     }
+}
 
-    async fn dependency(&mut self, of: DependencyId) -> Out<Option<DependencyRow>> {
-        self.read("read dependency", |tables, eye| {
-            tables.execution.statuses.get(eye, &of).cloned()
+impl List<DependentsOf, ReleaseId, ReleaseId> for Session {
+    async fn list(&mut self, of: &DependentsOf, page: &Page<ReleaseId>) -> Out<Paged<ReleaseId>> {
+        self.query("read dependents", |tables, eye| {
+            let all = dependents(tables, eye, &of.0);
+            paged(all.range(after(page)).copied(), page)
         })
         .await
     }
+}
 
-    async fn dependents(
+impl List<AlertsOf, DependencyAlertId, AlertRow> for Session {
+    async fn list(
         &mut self,
-        of: &Dependency,
-        page: &Page<ReleaseId>,
-    ) -> Out<Paged<ReleaseId>> {
-        self.read("read dependents", |tables, eye| {
-            let all = dependents(tables, eye, of);
-            let found = all.range(after(page)).take(overfetch(page)).copied();
-            Paged::from_overfetched(found.collect(), page.limit)
-        })
-        .await
-    }
-
-    async fn dependency_alerts(
-        &mut self,
-        of: Option<DependencyId>,
+        &AlertsOf(of): &AlertsOf,
         page: &Page<DependencyAlertId>,
     ) -> Out<Paged<AlertRow>> {
-        self.read("list alerts", |tables, eye| {
+        self.query("list alerts", |tables, eye| {
             let numbers = &tables.execution.alert_numbers;
             let number = |of| numbers.get(eye, &of).map_or(i64::MAX, |found| found.0);
             let from = page.after.map_or(0, number);
@@ -123,14 +192,15 @@ impl DependencyReads for Session {
                 let subject = row.subject.as_ref().map(|subject| subject.id);
                 of.is_none() || subject == of
             };
-            let rows = rows.filter(about).take(overfetch(page)).cloned();
-            Paged::from_overfetched(rows.collect(), page.limit)
+            paged(rows.filter(about).cloned(), page)
         })
         .await
     }
+}
 
+impl DependencyReads for Session {
     async fn unlogged_alerts(&mut self, from: i64, most: u16) -> Out<Vec<(i64, DependencyAlert)>> {
-        self.read("read unlogged alerts", |tables, eye| {
+        self.query("read unlogged alerts", |tables, eye| {
             let rows = tables.execution.alerts.iter(eye);
             let rows = rows.filter(|(number, _)| **number > from);
             let rows = rows.take(usize::from(most));
@@ -145,7 +215,7 @@ impl DependencyReads for Session {
         of: DependencyId,
         scheduled: &str,
     ) -> Out<BTreeSet<ReleaseId>> {
-        self.read("read who was told", |tables, eye| {
+        self.query("read who was told", |tables, eye| {
             let alerts = tables.execution.alerts.values(eye);
             let told = alerts.filter(|alerted| {
                 let subject = alerted.alert.row.subject.as_ref();
@@ -160,98 +230,60 @@ impl DependencyReads for Session {
     }
 
     async fn monitor_progress(&mut self) -> Out<Progress> {
-        let row = self.read("read monitor", |tables, eye| {
+        let row = self.query("read monitor", |tables, eye| {
             tables.execution.monitor.get(eye, &()).copied()
         });
-        one(row.await?)
+        row.await?.ok_or(StoreError::Fault)
     }
 }
 
-impl Session {
-    pub(crate) async fn dependency_locked(
-        &mut self,
-        of: DependencyId,
-        mode: Option<LockMode>,
-    ) -> Out<Option<DependencyRow>> {
-        self.statement("lock dependency").await?;
-        let lock = |id: &DependencyId| row(Relation::Status, *id);
-        let mut rows = self.lock_kept::<_, DependencyRow>([of], lock, mode).await?;
-        Ok(rows.pop().map(|row| DependencyRow::clone(&row)))
-    }
-
-    pub(crate) async fn alert_log_tried(&mut self, most: Option<Duration>) -> Out<bool> {
-        self.limited(most).await?;
-        self.statement("try to log").await?;
-        self.write(|db, id, _| db.locks.try_advisory(id, crate::pg::Class::AlertLog, 0))
-    }
-
-    pub(crate) async fn monitor_locked(
-        &mut self,
-        mode: Option<LockMode>,
-        most: Option<Duration>,
-    ) -> Out<Progress> {
-        self.limited(most).await?;
-        self.statement("lock monitor").await?;
-        let rows = self
-            .lock_kept::<_, Progress>([()], |()| MONITOR, mode)
-            .await?;
-        one(rows.first().map(|row| **row))
-    }
-
-    /// No process of a world stands still for so long that a server would end its session.
-    async fn limited(&mut self, most: Option<Duration>) -> Out<()> {
-        match most {
-            Some(_) => self.statement("limit itself").await,
-            None => Ok(()),
+impl InsertWith<Vec<Seed>, DbTime> for Session {
+    async fn insert_with(&mut self, seeds: &Vec<Seed>, at: &DbTime) -> Out<()> {
+        for row in Seed::rows(seeds, *at) {
+            self.statement("seed status").await?;
+            if !self.meets(|tables, me| seeded(tables, me, &row)).await? {
+                self.passes(&row)?;
+                self.put(row.dependency.clone(), row.id)?;
+                self.put(row.id, row)?;
+            }
         }
+        Ok(())
     }
 }
 
-impl DependencyWrites for Session {
-    async fn record_status(&mut self, of: DependencyId, status: &Status) -> Out<()> {
-        self.statement("record status").await?;
-        let lock = row(Relation::Status, of);
-        let found = self.target_kept(lock, &of, |_: &DependencyRow, _| true);
-        let mut found = one(found.await?)?;
-        let timed = status.recorded_at >= status.observed_from;
-        self.check("dependency_status_times", timed)?;
-        found.status = status.clone();
-        self.put_kept(of, found)
+impl Set<DependencyId, Status> for Session {
+    async fn set(&mut self, of: DependencyId, status: Status) -> Out<()> {
+        let next = |row: &mut DependencyRow| row.status = status.clone();
+        self.update("record status", of, next).await.map(drop)
     }
+}
 
-    async fn insert_dependency_alert(&mut self, alert: &DependencyAlert) -> Out<()> {
+impl Insert<DependencyAlert> for Session {
+    async fn insert(&mut self, new: &DependencyAlert) -> Out<()> {
         self.statement("insert alert").await?;
         // The trigger takes the number under the monitor's row.
         if !self.dropped("dependency_alert_number") {
-            let (relation, key) = MONITOR;
-            self.lock_row(relation, key, LockMode::Update).await?;
+            self.lock_row(Relation::Monitor, 0, LockMode::Update)
+                .await?;
         }
-        let number = self.write(|db, _, _| db.tables.next_number())?;
-        let id = alert.row.id;
-        self.insert_kept(id, Numbered(number), "dependency_alert_pkey")
-            .await?;
-        let alert = alert.clone();
-        let releases = alert.releases.clone();
-        self.put_kept(number, Alerted { number, alert })?;
-        if releases.is_empty() {
-            return Ok(());
+        let (number, alert) = (self.next_number()?, new.clone());
+        self.add_row(new.row.id, Numbered(number)).await?;
+        self.put(number, Alerted { number, alert })?;
+        if !new.releases.is_empty() {
+            self.statement("name releases").await?;
         }
-        self.statement("name releases").await?;
-        for release in &releases {
-            let constraint = "dependency_alert_release_release_id_fkey";
-            self.refers_to_kept::<_, Release>(release, constraint)?;
+        for release in &new.releases {
+            let name = "dependency_alert_release_release_id_fkey";
+            self.follow(name, Parent::Release(*release)).await?;
         }
-        let mut named = Vec::with_capacity(releases.len());
-        for release in releases {
-            named.push(row(Relation::Release, release));
-        }
-        self.refer(named).await
+        Ok(())
     }
+}
 
-    async fn advance_monitor(&mut self, step: MonitorStep) -> Out<()> {
-        self.statement("advance monitor").await?;
-        let found = self.target_kept(MONITOR, &(), |_: &Progress, _| true);
-        let mut found = one(found.await?)?;
+impl Set<TheMonitor, MonitorStep> for Session {
+    async fn set(&mut self, _: TheMonitor, step: MonitorStep) -> Out<()> {
+        // Locked first: a trigger compares the next version with the one that it replaces.
+        let mut found: Progress = self.update("advance monitor", (), |_| ()).await?;
         let before = found;
         match step {
             MonitorStep::Recorded(at) => found.at = found.at.max(at),
@@ -264,15 +296,6 @@ impl DependencyWrites for Session {
         }
         let on = found.logged >= before.logged;
         self.check("dependency_monitor_moves_on", on)?;
-        self.put_kept((), found)
+        self.put((), found)
     }
-}
-
-/// Keys of one page in the order of the key.
-fn after<K>(page: &Page<K>) -> (std::ops::Bound<&K>, std::ops::Bound<&K>) {
-    let low = page
-        .after
-        .as_ref()
-        .map_or(std::ops::Bound::Unbounded, std::ops::Bound::Excluded);
-    (low, std::ops::Bound::Unbounded)
 }

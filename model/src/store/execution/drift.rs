@@ -1,12 +1,108 @@
-//! Machines due to be read for drift.
+//! Drift records, and the machines that are due to be read for drift.
 
+use bronzeward_core::drift::{OpenDrift, Resolution};
 use bronzeward_core::recovery::scope::ScopeState;
+use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::DriftRead;
+use bronzeward_engine::ports::store::{
+    DriftEnd, DriftOf, DriftRead, InsertWith, Read, Set, StoreError,
+};
 use bronzeward_words::Purpose;
+use bronzeward_words::id::MachineId;
 
-use super::holds;
+use crate::change::watched;
+use crate::pg::session::Session;
 use crate::pg::{Eye, Tables};
+use crate::store::execution::holds;
+use crate::store::kept::{Out, kept};
+use crate::store::page::owned;
+
+#[derive(Clone, Copy, Debug)]
+pub struct Closed {
+    pub resolution: Resolution,
+    pub revision: TimelineRevision,
+    pub at: DbTime,
+}
+
+/// A drift record, open until it is closed.
+#[derive(Clone, Debug)]
+pub struct Drift {
+    pub drift: OpenDrift,
+    pub opened_at: DbTime,
+    pub closed: Option<Closed>,
+}
+
+watched!(Drift, (MachineId, i64), Drift);
+
+kept!(Drift as "drift_record", |key: (MachineId, i64), row| {
+    lock Drift(key.0.bits() ^ u128::from(key.1.unsigned_abs()))
+    unique { "drift_open": row.closed.is_none().then_some(row.drift.machine) }
+    parents {
+        machine_id: row.drift.machine,
+        observation_id: row.drift.observation,
+        last_observation_id: row.drift.last_observation,
+        late_landing: row.drift.late_landing,
+    }
+});
+
+/// The machine's open drift record.
+pub(super) fn open_drift(tables: &Tables, eye: Eye, of: MachineId) -> Option<&Drift> {
+    let mut rows = owned(&tables.execution.drifts, eye, of, i64::MIN, i64::MAX).rev();
+    let open = rows.find(|(_, row)| row.closed.is_none());
+    open.map(|(_, row)| row)
+}
+
+impl Read<DriftOf, OpenDrift> for Session {
+    async fn read(&mut self, of: DriftOf) -> Out<Option<OpenDrift>> {
+        self.query("read open drift", |tables, eye| {
+            open_drift(tables, eye, of.0).map(|row| row.drift)
+        })
+        .await
+    }
+}
+
+impl InsertWith<OpenDrift, DbTime> for Session {
+    async fn insert_with(&mut self, new: &OpenDrift, at: &DbTime) -> Out<()> {
+        let row = Drift {
+            drift: *new,
+            opened_at: *at,
+            closed: None,
+        };
+        self.add("insert drift", (new.machine, new.revision.0), row)
+            .await
+    }
+}
+
+fn open(row: &Drift, _: DbTime) -> bool {
+    row.closed.is_none()
+}
+
+impl Set<MachineId, OpenDrift> for Session {
+    async fn set(&mut self, of: MachineId, seen: OpenDrift) -> Out<()> {
+        self.statement("extend drift").await?;
+        let next = |Drift { drift, .. }: &mut Drift| {
+            drift.observed_digest = seen.observed_digest;
+            drift.last_observation = seen.last_observation;
+            drift.late_landing = seen.late_landing;
+        };
+        let row = self.change_row((of, seen.revision.0), open, next).await?;
+        row.map(drop).ok_or(StoreError::Fault)
+    }
+}
+
+impl Set<MachineId, DriftEnd> for Session {
+    async fn set(&mut self, of: MachineId, end: DriftEnd) -> Out<()> {
+        self.statement("close drift").await?;
+        let closed = Closed {
+            resolution: end.resolution,
+            revision: end.revision,
+            at: end.at,
+        };
+        let next = |row: &mut Drift| row.closed = Some(closed);
+        let row = self.change_row((of, end.opened.0), open, next).await?;
+        row.map(drop).ok_or(StoreError::Fault)
+    }
+}
 
 /// The earliest first, at most `limit`.
 pub(super) fn due(tables: &Tables, eye: Eye, before: DbTime, limit: u16) -> Vec<DriftRead> {

@@ -1,26 +1,25 @@
-//! Operations as rows, and publish and ingest jobs' writes.
+//! The rows of operations of every kind.
 
 use std::collections::BTreeSet;
 
-use bronzeward_core::fence::Fence;
 use bronzeward_core::problem::Member;
 use bronzeward_core::revision::Revision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    ClusterRow, Guard, JobEnd, JobReads, JobWrites, LockMode, NewJob, NewWork, OperationFilter,
-    Page, Paged, Written,
+    Find, Guard, Insert, List, Lock, LockMode, OperationChange, OperationFilter, OperationOf, Page,
+    Paged, Read, Save, Unended, Written,
 };
-use bronzeward_engine::rows::{DraftRow, MachineRow, OperationRow};
-use bronzeward_words::OperationKind;
-use bronzeward_words::id::{DraftId, IngestionId, OperationId};
+use bronzeward_engine::rows::OperationRow;
+use bronzeward_words::OperationKind::{self, Adopt, Ingest, Publish};
+use bronzeward_words::id::{DraftId, OperationId};
 
-use super::statement::{access, kept, maybe, overfetch, row, satisfies};
-use super::{Out, holds};
 use crate::change::watched;
 use crate::pg::session::Session;
-use crate::pg::{Eye, Relation, Tables};
-use crate::store::guard::{Columns, written};
-use crate::store::page::begin;
+use crate::store::execution::holds;
+use crate::store::guard::Columns;
+use crate::store::kept::{Out, kept, read_by};
+use crate::store::page::{begin, paged};
+use crate::store::statement::set;
 
 /// An operation with what its row has beside the engine's.
 #[derive(Clone, Debug)]
@@ -33,56 +32,62 @@ pub struct Operation {
 }
 
 watched!(Operation, OperationId, Operation);
-kept!(Operation, OperationId => execution.operations;);
 
-/// A partial unique index: which rows it holds, and which it takes for the same.
-struct Index {
-    name: &'static str,
-    holds: fn(&Operation) -> bool,
-    same: fn(&OperationRow, &OperationRow) -> bool,
+kept!(Operation as "operation", |id: OperationId, of| {
+    lock Operation(id.bits())
+    checks {
+        "operation_classification": of.row.classified.is_none() || of.row.state == "unresolved",
+        "operation_outcome": has_its_outcome(&of.row),
+        "operation_owner": !(of.row.state == "running" || holds(&of.row.state))
+            || (of.row.fence.is_some() && of.row.lease_until.is_some()),
+        "operation_state": has_its_state(&of.row),
+    }
+    unique {
+        "operation_plan_key": of.row.plan,
+        "operation_claim_key": of.row.claim,
+        "operation_scope_holder": of.holds_scope().then_some(of.row.machine),
+        "operation_rollout_holder": of.holds_scope().then_some(of.row.cluster),
+        "operation_active_publish": of.active(Publish),
+        "operation_active_ingest": of.active(Ingest),
+    }
+    parents {
+        cluster_id: of.row.cluster,
+        machine_id: of.row.machine,
+        draft_id: of.row.draft.map(|(draft, _)| draft),
+        claim_id: of.row.claim,
+        created_by: of.row.created_by.map(|by| by.principal),
+    }
+});
+
+read_by!(OperationId => OperationRow, "read operation", |of: Operation| of.row);
+
+fn has_its_state(row: &OperationRow) -> bool {
+    let state = row.state.as_str();
+    match row.kind {
+        Publish => matches!(state, "queued" | "running" | "succeeded" | "failed"),
+        Ingest => matches!(state, "running" | "succeeded" | "failed"),
+        Adopt => state == "completed",
+        _ => holds(state) || matches!(state, "completed" | "rejected" | "failed" | "cancelled"),
+    }
 }
 
-const INDEXES: [Index; 6] = [
-    Index {
-        name: "operation_plan_key",
-        holds: |of| of.row.plan.is_some(),
-        same: |one, other| one.plan == other.plan,
-    },
-    Index {
-        name: "operation_claim_key",
-        holds: |of| of.row.claim.is_some(),
-        same: |one, other| one.claim == other.claim,
-    },
-    Index {
-        name: "operation_scope_holder",
-        holds: Operation::holds_scope,
-        same: |one, other| one.machine == other.machine,
-    },
-    Index {
-        name: "operation_rollout_holder",
-        holds: Operation::holds_scope,
-        same: |one, other| one.cluster == other.cluster,
-    },
-    Index {
-        name: "operation_active_publish",
-        holds: Operation::is_active_publication,
-        same: |one, other| one.draft == other.draft,
-    },
-    Index {
-        name: "operation_active_ingest",
-        holds: |of| of.row.kind == OperationKind::Ingest && of.row.state == "running",
-        same: |one, other| one.draft == other.draft,
-    },
-];
+fn has_its_outcome(row: &OperationRow) -> bool {
+    let job = matches!(row.kind, Publish | Ingest);
+    let ended = |kind: OperationKind| row.kind == kind && row.state == "succeeded";
+    (!job || (row.state == "failed") == row.error.is_some())
+        && row.result_release.is_some() == ended(Publish)
+        && row.result_import_base.is_some() == ended(Ingest)
+}
 
 impl Operation {
     pub fn holds_scope(&self) -> bool {
         holds(&self.row.state) && !self.retired
     }
 
-    fn is_active_publication(&self) -> bool {
-        self.row.kind == OperationKind::Publish
-            && matches!(self.row.state.as_str(), "queued" | "running")
+    /// The draft revision of a job of this kind that has not ended.
+    fn active(&self, kind: OperationKind) -> Option<(DraftId, Revision)> {
+        let active = matches!(self.row.state.as_str(), "queued" | "running");
+        self.row.draft.filter(|_| active && self.row.kind == kind)
     }
 
     fn admits(&self, guard: &Guard, now: DbTime) -> bool {
@@ -92,144 +97,60 @@ impl Operation {
             lease_until: self.row.lease_until,
             ..Columns::default()
         };
-        satisfies(columns, guard, now)
-    }
-
-    /// The checks of the schema that the row breaks, in the order in which the database looks:
-    /// that of their names.
-    fn broken(&self) -> Vec<&'static str> {
-        let row = &self.row;
-        let state = row.state.as_str();
-        let known = match row.kind {
-            OperationKind::Publish => {
-                matches!(state, "queued" | "running" | "succeeded" | "failed")
-            }
-            OperationKind::Ingest => matches!(state, "running" | "succeeded" | "failed"),
-            OperationKind::Adopt => state == "completed",
-            _ => holds(state) || matches!(state, "completed" | "rejected" | "failed" | "cancelled"),
-        };
-        let owned = row.fence.is_some() && row.lease_until.is_some();
-        let job = matches!(row.kind, OperationKind::Publish | OperationKind::Ingest);
-        let ended = |kind: OperationKind| row.kind == kind && state == "succeeded";
-        let outcome = (!job || (state == "failed") == row.error.is_some())
-            && row.result_release.is_some() == ended(OperationKind::Publish)
-            && row.result_import_base.is_some() == ended(OperationKind::Ingest);
-        let checks = [
-            (
-                "operation_classification",
-                row.classified.is_none() || state == "unresolved",
-            ),
-            ("operation_outcome", outcome),
-            (
-                "operation_owner",
-                !(state == "running" || holds(state)) || owned,
-            ),
-            ("operation_state", known),
-        ];
-        let broken = checks.into_iter().filter(|(_, holds)| !holds);
-        broken.map(|(name, _)| name).collect()
+        columns.satisfy(guard, now)
     }
 }
 
-impl Session {
-    /// A written row enters the unique indexes that hold it, and held not its version before.
-    async fn enter_indexes(&mut self, new: &Operation, old: Option<&Operation>) -> Out<()> {
-        for (place, index) in (1..).zip(&INDEXES) {
-            let of = access::<OperationId, Operation>();
-            if (index.holds)(new) && !old.is_some_and(index.holds) {
-                let same =
-                    |other: &Operation| (index.holds)(other) && (index.same)(&other.row, &new.row);
-                self.enter(of, &new.row.id, place, index.name, &same)
-                    .await?;
-            } else {
-                self.write(|db, _, _| (of.table)(&mut db.tables).enter(&new.row.id))?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Inserts an operation, within a statement that has begun.
-    pub(super) async fn insert_operation_row(&mut self, new: OperationRow) -> Out<()> {
-        let mut new = Operation {
-            row: new,
-            seq: 0,
-            retired: false,
+impl Read<OperationOf, OperationId> for Session {
+    async fn read(&mut self, of: OperationOf) -> Out<Option<OperationId>> {
+        let what = match of {
+            OperationOf::Plan(_) => "read a plan's operation",
+            OperationOf::Claim(_) => "read a claim's operation",
+            OperationOf::Scope(_) => "read scope holder",
+            OperationOf::Rollout(_) => "read rollout holder",
+            OperationOf::Draft(_) => "read active publication",
+            OperationOf::Queue => "look for a publication",
         };
-        self.fails(new.broken())?;
-        self.write(|db, _, _| new.seq = db.tables.next_number())?;
-        let (of, id) = (access(), new.row.id);
-        self.insert_first(of, "operation_pkey", id, new.clone(), 1)
-            .await?;
-        self.enter_indexes(&new, None).await?;
-        let row = &new.row;
-        // Nobody locks a cluster's row.
-        self.refers_to_kept::<_, ClusterRow>(&row.cluster, "operation_cluster_id_fkey")?;
-        self.parent_kept::<_, MachineRow>(
-            row.machine,
-            Relation::Machine,
-            "operation_machine_id_fkey",
-        )
-        .await?;
-        let draft = row.draft.map(|(draft, _)| draft);
-        self.parent_kept::<_, DraftRow>(draft, Relation::Draft, "operation_draft_id_fkey")
-            .await?;
-        self.refer(maybe(Relation::Claim, row.claim)).await?;
-        let by = row.created_by.map(|by| by.principal);
-        self.refer(maybe(Relation::Principal, by)).await
-    }
-
-    /// UPDATE of an operation under a guard.
-    pub(super) async fn update_operation(
-        &mut self,
-        what: &'static str,
-        id: OperationId,
-        guard: &Guard,
-        change: impl Fn(&mut OperationRow) + Send + Sync,
-    ) -> Out<Written> {
         self.statement(what).await?;
-        let lock = row(Relation::Operation, id);
-        let of = access::<OperationId, Operation>();
-        let found = self.change(
-            of.see,
-            lock,
-            &id,
-            |row: &Operation, now| row.admits(guard, now),
-            |row| change(&mut row.row),
-            Operation::broken,
-        );
-        let Some((old, new)) = found.await? else {
-            return Ok(written(false));
+        let now = self.now();
+        let due = |row: &OperationRow| {
+            row.state == "queued" || row.lease_until.is_some_and(|until| until <= now)
         };
-        self.write(|db, me, _| db.put_entering(me, of.table, id, new.clone(), 1))?;
-        self.enter_indexes(&new, Some(&old)).await?;
-        Ok(written(true))
+        Ok(self.look(|tables, eye| {
+            let mut all = tables.execution.operations.values(eye);
+            let found = match of {
+                OperationOf::Plan(id) => all.find(|it| it.row.plan == Some(id)),
+                OperationOf::Claim(id) => all.find(|it| it.row.claim == Some(id)),
+                OperationOf::Scope(id) => {
+                    all.find(|it| it.row.machine == Some(id) && it.holds_scope())
+                }
+                OperationOf::Rollout(id) => all.find(|it| it.row.cluster == id && it.holds_scope()),
+                OperationOf::Draft(id) => all
+                    .filter(|it| it.active(Publish).is_some_and(|(draft, _)| draft == id))
+                    .max_by_key(|it| it.seq),
+                OperationOf::Queue => all
+                    .filter(|it| it.active(Publish).is_some() && due(&it.row))
+                    .min_by_key(|it| it.seq),
+            };
+            found.map(|it| it.row.id)
+        }))
     }
+}
 
-    /// A locking SELECT of operations.
-    pub(crate) async fn lock_operation_rows(
-        &mut self,
-        ids: &BTreeSet<OperationId>,
-        mode: Option<LockMode>,
-    ) -> Out<Vec<OperationRow>> {
-        self.statement("lock operations").await?;
-        let lock = |id: &OperationId| row(Relation::Operation, *id);
-        let rows = self
-            .lock_kept::<_, Operation>(ids.iter().copied(), lock, mode)
-            .await?;
-        Ok(rows.iter().map(|of| of.row.clone()).collect())
-    }
-
-    /// The first operation by identifier of which this is true.
-    pub(super) async fn operation_where(
-        &mut self,
-        what: &'static str,
-        is: impl Fn(&Operation) -> bool + Send,
-    ) -> Out<Option<OperationId>> {
-        self.read(what, |tables, eye| {
-            let mut rows = tables.execution.operations.values(eye);
-            rows.find(|of| is(of)).map(|of| of.row.id)
-        })
-        .await
+impl Find<Unended, OperationRow> for Session {
+    async fn find(&mut self, which: &Unended) -> Out<Vec<OperationRow>> {
+        let what = match which {
+            Unended::Jobs => "read unended jobs",
+            Unended::Ingestion(..) => "look for an ingestion",
+            Unended::OfPlans => "read open operations",
+        };
+        let is = |of: &Operation| match *which {
+            Unended::Jobs => of.active(Publish).or(of.active(Ingest)).is_some(),
+            Unended::Ingestion(draft, revision) => of.active(Ingest) == Some((draft, revision)),
+            Unended::OfPlans => of.holds_scope(),
+        };
+        self.select(what, |of: &Operation| is(of).then(|| of.row.clone()))
+            .await
     }
 }
 
@@ -250,21 +171,13 @@ fn matches(filter: &OperationFilter, row: &OperationRow) -> bool {
         && filter.cluster.is_none_or(|cluster| row.cluster == cluster)
 }
 
-impl JobReads for Session {
-    async fn operation(&mut self, id: OperationId) -> Out<Option<OperationRow>> {
-        self.read("read operation", |tables, eye| {
-            let found = tables.execution.operations.get(eye, &id);
-            found.map(|of| of.row.clone())
-        })
-        .await
-    }
-
-    async fn operations(
+impl List<OperationFilter, OperationId, OperationRow> for Session {
+    async fn list(
         &mut self,
         filter: &OperationFilter,
         page: &Page<OperationId>,
     ) -> Out<Paged<OperationRow>> {
-        self.read("list operations", |tables, eye| {
+        self.query("list operations", |tables, eye| {
             let rows = tables.execution.operations.values(eye).map(|of| &of.row);
             let rows = begin(rows, page, |row| (row.created_at, row.id));
             let rows = rows.filter(|row| {
@@ -274,46 +187,55 @@ impl JobReads for Session {
                 });
                 of_release && matches(filter, row)
             });
-            let rows = rows.take(overfetch(page)).cloned();
-            Paged::from_overfetched(rows.collect(), page.limit)
+            paged(rows.cloned(), page)
         })
         .await
     }
+}
 
-    async fn operation_of_claim(&mut self, claim: IngestionId) -> Out<Option<OperationId>> {
-        let is = |of: &Operation| of.row.claim == Some(claim);
-        self.operation_where("read a claim's operation", is).await
-    }
-
-    async fn publish_candidate(&mut self) -> Out<Option<OperationId>> {
-        self.statement("look for a publication").await?;
-        let now = self.now();
-        let due = |of: &&Operation| {
-            let lapsed = of.row.lease_until.is_some_and(|until| until <= now);
-            of.is_active_publication() && (of.row.state == "queued" || lapsed)
-        };
-        let oldest = |tables: &Tables, eye: Eye| {
-            let due = tables.execution.operations.values(eye).filter(due);
-            due.min_by_key(|of| of.seq).map(|of| of.row.id)
-        };
-        Ok(self.look(oldest))
-    }
-
-    async fn active_ingestion(
+impl Lock<OperationId, OperationRow> for Session {
+    async fn lock_rows(
         &mut self,
-        draft: DraftId,
-        revision: Revision,
-    ) -> Out<Option<OperationRow>> {
-        self.read("look for an ingestion", |tables, eye| {
-            let mut rows = tables.execution.operations.values(eye);
-            let found = rows.find(|of| {
-                of.row.draft == Some((draft, revision))
-                    && of.row.kind == OperationKind::Ingest
-                    && of.row.state == "running"
-            });
-            found.map(|of| of.row.clone())
-        })
-        .await
+        ids: &BTreeSet<OperationId>,
+        mode: Option<LockMode>,
+    ) -> Out<Vec<OperationRow>> {
+        let rows: Vec<Operation> = self.locked("lock operations", ids, mode).await?;
+        Ok(rows.into_iter().map(|of| of.row).collect())
+    }
+}
+
+impl Insert<OperationRow> for Session {
+    async fn insert(&mut self, new: &OperationRow) -> Out<()> {
+        self.statement("insert operation").await?;
+        let row = Operation {
+            row: new.clone(),
+            seq: self.next_number()?,
+            retired: false,
+        };
+        self.add_row(new.id, row).await
+    }
+}
+
+impl Save<OperationId, OperationChange> for Session {
+    async fn save(
+        &mut self,
+        of: OperationId,
+        guard: &Guard,
+        change: OperationChange,
+    ) -> Out<Written> {
+        let error = change.error.map(|it| it.map(|it| json(&it).to_string()));
+        let (release, base) = change.result.unzip();
+        let next = |Operation { row, .. }: &mut Operation| {
+            set(&mut row.state, change.state);
+            set(&mut row.fence, change.fence.clone());
+            set(&mut row.lease_until, change.lease_until);
+            set(&mut row.classified, change.classified);
+            set(&mut row.result_release, release);
+            set(&mut row.result_import_base, base);
+            set(&mut row.error, error.clone());
+        };
+        let fits = |row: &Operation, now| row.admits(guard, now);
+        self.update_if("save operation", of, fits, next).await
     }
 }
 
@@ -330,79 +252,5 @@ fn json(member: &Member) -> serde_json::Value {
             let members = members.iter();
             Value::Object(members.map(|(name, of)| (name.clone(), json(of))).collect())
         }
-    }
-}
-
-impl JobWrites for Session {
-    async fn insert_job(&mut self, job: &NewJob, at: DbTime) -> Out<()> {
-        self.statement("insert job").await?;
-        let mut new = OperationRow {
-            id: job.id,
-            kind: OperationKind::Publish,
-            state: "queued".to_owned(),
-            fence: None,
-            lease_until: None,
-            cluster: job.cluster,
-            machine: None,
-            plan: None,
-            draft: Some((job.bound.draft, job.bound.revision)),
-            claim: None,
-            classified: None,
-            last_event: 0,
-            result_release: None,
-            result_import_base: None,
-            error: None,
-            created_by: Some(job.by),
-            epoch: job.epoch,
-            created_at: at,
-        };
-        if let NewWork::Ingest {
-            machine,
-            claim,
-            fence,
-            lease_until,
-        } = &job.work
-        {
-            new.kind = OperationKind::Ingest;
-            new.state = "running".to_owned();
-            new.machine = Some(*machine);
-            new.claim = Some(*claim);
-            new.fence = Some(fence.clone());
-            new.lease_until = Some(*lease_until);
-        }
-        self.insert_operation_row(new).await
-    }
-
-    async fn own_job(
-        &mut self,
-        id: OperationId,
-        guard: &Guard,
-        fence: &Fence,
-        lease_until: DbTime,
-    ) -> Out<Written> {
-        self.update_operation("own job", id, guard, |row| {
-            "running".clone_into(&mut row.state);
-            row.fence = Some(fence.clone());
-            row.lease_until = Some(lease_until);
-        })
-        .await
-    }
-
-    async fn finish_job(&mut self, id: OperationId, guard: &Guard, end: &JobEnd) -> Out<Written> {
-        let (state, release, base, error) = match end {
-            JobEnd::Published(release) => ("succeeded", Some(*release), None, None),
-            JobEnd::Ingested(base) => ("succeeded", None, Some(*base), None),
-            JobEnd::Failed(problem) => {
-                let error = json(&problem.to_member()).to_string();
-                ("failed", None, None, Some(error))
-            }
-        };
-        self.update_operation("finish job", id, guard, |row| {
-            state.clone_into(&mut row.state);
-            row.result_release = release;
-            row.result_import_base = base;
-            row.error.clone_from(&error);
-        })
-        .await
     }
 }

@@ -1,7 +1,6 @@
 //! Tables of what is carried out: operations, timelines, observations, releases, plans.
 
 mod adoption;
-mod authored;
 mod continuation;
 mod dependency;
 mod drift;
@@ -14,7 +13,6 @@ mod release;
 mod release_check;
 mod release_records;
 mod standing;
-mod statement;
 #[cfg(test)]
 mod tests;
 mod timeline;
@@ -22,32 +20,32 @@ mod timeline;
 use bronzeward_core::dependency::status::Progress;
 use bronzeward_core::node_observation::{Observation, Started};
 use bronzeward_engine::ports::store::{
-    Dependency, DependencyRow, EntryRow, Frozen, NewAccounting, NewAdoption, NewContinuation,
-    NewDecommission, NewScopeAccounting, NewScopeMark, NewScopeRelease, ReleaseSourceRow,
+    CheckRecord, Dependency, DependencyRow, EntryRow, Frozen, NewAccounting, NewAdoption,
+    NewApprovalRevocation, NewCancellation, NewContinuation, NewDecommission, NewScopeAccounting,
+    NewScopeMark, NewScopeRelease, RecoveryExit, ReleaseSourceRow,
 };
 use bronzeward_engine::rows::PlanStateRow;
 use bronzeward_words::id::{
     ApprovalId, AttemptId, DependencyAlertId, DependencyId, EpochId, HeadId, MachineId,
     ObservationId, OperationId, PlanId, ReleaseId,
 };
-
-pub use crate::store::execution::job::Operation;
-pub use crate::store::execution::operation::{Answer, AttemptRow, Check, Closed, Drift};
-pub use crate::store::execution::plan::{
-    ApprovalRecord, ApprovalRevocation, Cancellation, PlanRecord,
-};
-pub use crate::store::execution::release::{MachineOfRelease, Release};
-pub use dependency::Alerted;
 use dependency::Numbered;
-pub(crate) use dependency::{depends, founded};
-pub use recovery::{Entry, Exit};
-pub use timeline::Named;
 
 use crate::pg::tables::tables;
 
+pub use crate::store::execution::job::Operation;
+pub use crate::store::execution::release::{MachineOfRelease, Release};
+pub use bronzeward_engine::ports::store::{ApprovalRecord, PlanRecord, ResponseRecord};
+pub use dependency::Alerted;
+pub(crate) use dependency::{depends, founded};
+pub use drift::{Closed, Drift};
+pub use operation::AttemptRow;
+pub use recovery::Entry;
+pub use timeline::Named;
+
 tables! {
     /// Operations, timelines, observations, releases and plans.
-    Execution {
+    Execution in execution {
         operations: OperationId => Operation,
         timelines: (MachineId, i64) => EntryRow,
         events: (OperationId, i64) => EntryRow,
@@ -70,19 +68,19 @@ tables! {
         plans: PlanId => PlanRecord,
         plan_states: PlanId => PlanStateRow,
         approvals: ApprovalId => ApprovalRecord,
-        approval_revocations: ApprovalId => ApprovalRevocation,
-        cancellations: PlanId => Cancellation,
-        checks: (MachineId, i64) => Check,
+        approval_revocations: ApprovalId => NewApprovalRevocation,
+        cancellations: PlanId => NewCancellation,
+        checks: (MachineId, i64) => CheckRecord,
         attempts: AttemptId => AttemptRow,
         /// Attempts by operation and number.
         tries: (OperationId, u8) => AttemptId,
         /// By a sequence: one an attempt, where the schema has its key.
-        responses: (AttemptId, i64) => Answer,
+        responses: (AttemptId, i64) => ResponseRecord,
         accountings: AttemptId => NewAccounting,
         drifts: (MachineId, i64) => Drift,
         adoptions: PlanId => NewAdoption,
         entries: EpochId => Entry,
-        exits: EpochId => Exit,
+        exits: EpochId => RecoveryExit,
         scope_accountings: (MachineId, i64) => NewScopeAccounting,
         scope_marks: (MachineId, i64) => NewScopeMark,
         scope_releases: (MachineId, i64) => NewScopeRelease,
@@ -92,9 +90,6 @@ tables! {
         continuations: OperationId => NewContinuation,
     }
 }
-
-/// What a method of the port answers.
-type Out<T> = Result<T, bronzeward_engine::ports::store::StoreError>;
 
 /// States of a plan's operation that still hold its scope.
 pub(crate) fn holds(state: &str) -> bool {

@@ -1,114 +1,97 @@
 //! Recovery mode and scopes in it, freezes, and what the orphan report reads.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use bronzeward_core::recovery::scope::ScopeState;
-use bronzeward_core::recovery::{EntryRequest, Installation};
+use bronzeward_core::recovery::Installation;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
-    Decided, FreezeWrites, Frozen, MarkRow, NewDecommission, NewScopeAccounting, NewScopeMark,
-    NewScopeRelease, Reading, RecoveryEntry, RecoveryExit, RecoveryReads, RecoveryWrites,
+    EntryInto, ExitFrom, Frozen, Insert, LastMark, MarkRow, NewDecommission, NewFreeze,
+    NewScopeAccounting, NewScopeMark, NewScopeRelease, NewUnfreeze, Read, Reading, RecoveryEntry,
+    RecoveryExit, RecoveryReads, ScopeAccountingOf, ScopeIn, Set,
 };
-use bronzeward_engine::rows::{ClaimRow, MachineRow};
+use bronzeward_engine::rows::MachineRow;
 use bronzeward_machineconfig::secret::generation::GenerationPath;
-use bronzeward_words::OperationKind;
-use bronzeward_words::id::{EpochId, IngestionId, MachineId, OperationId};
+use bronzeward_words::id::{EpochId, MachineId};
 
-use super::statement::{Kept, kept, one, owned};
-use super::{Operation, Out, holds};
+use crate::pg::Row;
 use crate::pg::session::Session;
-use crate::pg::{Relation, Row};
+use crate::store::execution::holds;
+use crate::store::execution::job::Operation;
+use crate::store::kept::{Out, inserted, kept};
+use crate::store::page::owned;
+use crate::store::parent::Parent;
 
 /// A recovery entry, by the epoch it minted.
 #[derive(Clone, Debug)]
 pub struct Entry(pub RecoveryEntry);
 
-/// That an epoch's recovery ended.
-#[derive(Clone, Debug)]
-pub struct Exit(pub RecoveryExit);
-
 impl Row<EpochId> for Entry {}
-impl Row<EpochId> for Exit {}
+impl Row<EpochId> for RecoveryExit {}
 impl Row<(MachineId, i64)> for NewScopeAccounting {}
 impl Row<(MachineId, i64)> for NewScopeMark {}
 impl Row<(MachineId, i64)> for NewScopeRelease {}
 impl Row<MachineId> for NewDecommission {}
 impl Row<(MachineId, i64)> for Frozen {}
 
-kept!(
-    Entry, EpochId => execution.entries;
-    Exit, EpochId => execution.exits;
-    NewScopeAccounting, (MachineId, i64) => execution.scope_accountings;
-    NewScopeMark, (MachineId, i64) => execution.scope_marks;
-    NewScopeRelease, (MachineId, i64) => execution.scope_releases;
-    NewDecommission, MachineId => execution.decommissions;
-    Frozen, (MachineId, i64) => execution.freezes;
-    Installation, () => authoring.installation;
-);
+kept!(Entry as "recovery_epoch", |_: EpochId, row| { parents { act_id: row.0.decided.act } });
+kept!(RecoveryExit as "recovery_exit", |_: EpochId, row| { parents { act_id: row.decided.act } });
+kept!(Frozen as "scope_freeze", |_: (MachineId, i64), row| { parents { act_id: row.act } });
 
-impl RecoveryReads for Session {
-    async fn unended_claims(&mut self) -> Out<Vec<IngestionId>> {
-        self.read("read unended claims", |tables, eye| {
-            let claims = tables.authoring.claims.values(eye);
-            claims
-                .filter(|row| !matches!(row.state.as_str(), "released" | "abandoned"))
-                .map(|row| row.id)
-                .collect()
-        })
-        .await
+kept!(NewScopeAccounting as "scope_accounting", |_: (MachineId, i64), row| {
+    parents { start_observation: row.start, end_observation: row.end, act_id: row.decided.act }
+});
+
+kept!(NewScopeMark as "scope_mark", |_: (MachineId, i64), row| {
+    parents { observation_id: row.observation, act_id: row.decided.act }
+});
+
+kept!(NewScopeRelease as "scope_release", |_: (MachineId, i64), row| {
+    parents {
+        machine_id_mark_revision: Parent::Mark(row.machine, row.mark),
+        act_id: row.decided.act,
     }
+});
 
-    async fn unended_jobs(&mut self) -> Out<Vec<OperationId>> {
-        self.read("read unended jobs", |tables, eye| {
-            let operations = tables.execution.operations.values(eye);
-            operations
-                .map(|operation| &operation.row)
-                .filter(|row| match row.kind {
-                    OperationKind::Publish => matches!(row.state.as_str(), "queued" | "running"),
-                    OperationKind::Ingest => row.state == "running",
-                    _ => false,
-                })
-                .map(|row| row.id)
-                .collect()
-        })
-        .await
+kept!(NewDecommission as "decommission", |_: MachineId, row| {
+    parents { act_id: row.decided.act }
+});
+
+inserted!(NewScopeAccounting, "insert scope accounting", |new| (
+    new.machine,
+    new.revision.0
+));
+inserted!(NewScopeMark, "insert scope mark", |new| (
+    new.machine,
+    new.revision.0
+));
+inserted!(NewScopeRelease, "insert scope release", |new| (
+    new.machine,
+    new.revision.0
+));
+
+impl Read<EntryInto, RecoveryEntry> for Session {
+    async fn read(&mut self, epoch: EntryInto) -> Out<Option<RecoveryEntry>> {
+        self.statement("read recovery entry").await?;
+        Ok(self.version::<_, Entry>(&epoch.0).map(|of| of.0.clone()))
     }
+}
 
-    async fn recovery_entry(&mut self, epoch: EpochId) -> Out<Option<RecoveryEntry>> {
-        self.read("read recovery entry", |tables, eye| {
-            let entry = tables.execution.entries.get(eye, &epoch);
-            entry.map(|entry| entry.0.clone())
-        })
-        .await
+impl Read<ExitFrom, RecoveryExit> for Session {
+    async fn read(&mut self, epoch: ExitFrom) -> Out<Option<RecoveryExit>> {
+        self.statement("read recovery exit").await?;
+        Ok(self.version(&epoch.0).map(Arc::unwrap_or_clone))
     }
+}
 
-    async fn recovery_exit(&mut self, epoch: EpochId) -> Out<Option<RecoveryExit>> {
-        self.read("read recovery exit", |tables, eye| {
-            let exit = tables.execution.exits.get(eye, &epoch);
-            exit.map(|exit| exit.0.clone())
-        })
-        .await
-    }
-
-    async fn readings_after(
+impl Read<ScopeAccountingOf, TimelineRevision> for Session {
+    async fn read(
         &mut self,
-        of: MachineId,
-        after: DbTime,
-    ) -> Out<Option<(Reading, Reading)>> {
-        self.read("read recovery readings", |tables, eye| {
-            super::node_observation::readings(tables, eye, of, after)
-        })
-        .await
-    }
-
-    async fn scope_accounted(
-        &mut self,
-        of: MachineId,
-        epoch: EpochId,
+        ScopeAccountingOf(of, epoch): ScopeAccountingOf,
     ) -> Out<Option<TimelineRevision>> {
-        self.read("read scope accounting", |tables, eye| {
+        self.query("read scope accounting", |tables, eye| {
             let rows = &tables.execution.scope_accountings;
             let mut rows = owned(rows, eye, of, i64::MIN, i64::MAX).rev();
             let found = rows.find(|(_, row)| row.decided.epoch == epoch);
@@ -116,9 +99,11 @@ impl RecoveryReads for Session {
         })
         .await
     }
+}
 
-    async fn latest_mark(&mut self, of: MachineId) -> Out<Option<MarkRow>> {
-        self.read("read latest mark", |tables, eye| {
+impl Read<LastMark, MarkRow> for Session {
+    async fn read(&mut self, LastMark(of): LastMark) -> Out<Option<MarkRow>> {
+        self.query("read latest mark", |tables, eye| {
             let rows = &tables.execution.scope_marks;
             let found = owned(rows, eye, of, i64::MIN, i64::MAX).next_back();
             found.map(|(revision, row)| MarkRow {
@@ -130,13 +115,26 @@ impl RecoveryReads for Session {
         })
         .await
     }
+}
+
+impl RecoveryReads for Session {
+    async fn readings_after(
+        &mut self,
+        of: MachineId,
+        after: DbTime,
+    ) -> Out<Option<(Reading, Reading)>> {
+        self.query("read recovery readings", |tables, eye| {
+            super::node_observation::readings(tables, eye, of, after)
+        })
+        .await
+    }
 
     async fn operation_moved_after(
         &mut self,
         of: MachineId,
         revision: TimelineRevision,
     ) -> Out<bool> {
-        self.read("read moves since", |tables, eye| {
+        self.query("read moves since", |tables, eye| {
             let timelines = &tables.execution.timelines;
             let mut entries = owned(timelines, eye, of, revision.0 + 1, i64::MAX);
             entries.any(|(_, entry)| EntryMark::ChangesState.is_on(entry.kind))
@@ -148,7 +146,7 @@ impl RecoveryReads for Session {
         &mut self,
         paths: &BTreeSet<GenerationPath>,
     ) -> Out<BTreeSet<GenerationPath>> {
-        self.read("read referenced generations", |tables, eye| {
+        self.query("read referenced generations", |tables, eye| {
             let references = tables.authoring.references.values(eye);
             let rows = references.flat_map(|of| of.rows.values());
             let named: BTreeSet<String> = rows.map(|row| row.kept.generation.to_string()).collect();
@@ -159,154 +157,66 @@ impl RecoveryReads for Session {
         })
         .await
     }
+}
 
-    async fn claim_rows(&mut self, claims: &BTreeSet<IngestionId>) -> Out<Vec<ClaimRow>> {
-        self.read("read claims", |tables, eye| {
-            let rows = claims.iter();
-            rows.filter_map(|id| tables.authoring.claims.get(eye, id).cloned())
-                .collect()
-        })
-        .await
+impl Insert<RecoveryEntry> for Session {
+    async fn insert(&mut self, new: &RecoveryEntry) -> Out<()> {
+        let epoch = new.decided.epoch;
+        self.add("insert recovery epoch", epoch, Entry(new.clone()))
+            .await?;
+        let next = |row: &mut Installation| (row.epoch, row.recovery_mode) = (epoch, true);
+        self.update("enter recovery mode", (), next).await.map(drop)
     }
 }
 
-impl Session {
-    /// An UPDATE of one row by its key, which must find it.
-    async fn set<K, V>(
-        &mut self,
-        lock: (Relation, u128),
-        key: K,
-        change: impl FnOnce(&mut V) + Send,
-    ) -> Out<()>
-    where
-        K: Ord + Clone + Send + Sync + 'static,
-        V: Kept<K> + Clone,
-    {
-        let found = self.target_kept::<K, V>(lock, &key, |_, _| true).await?;
-        let mut row = one(found)?;
-        change(&mut row);
-        self.put_kept(key, row)
+impl Insert<RecoveryExit> for Session {
+    async fn insert(&mut self, new: &RecoveryExit) -> Out<()> {
+        self.add("insert recovery exit", new.decided.epoch, new.clone())
+            .await?;
+        let next = |row: &mut Installation| row.recovery_mode = false;
+        self.update("leave recovery mode", (), next).await.map(drop)
     }
 }
 
-impl RecoveryWrites for Session {
-    async fn enter_recovery(&mut self, entry: &EntryRequest, decided: &Decided) -> Out<()> {
-        self.statement("insert recovery epoch").await?;
-        let epoch = decided.epoch;
-        let entry = RecoveryEntry {
-            request: entry.clone(),
-            decided: decided.clone(),
+impl Set<MachineId, ScopeIn> for Session {
+    async fn set(&mut self, of: MachineId, scope: ScopeIn) -> Out<()> {
+        let next = |row: &mut MachineRow| row.scope = scope.0;
+        self.update("set scope", of, next).await.map(drop)
+    }
+}
+
+impl Insert<NewDecommission> for Session {
+    async fn insert(&mut self, new: &NewDecommission) -> Out<()> {
+        self.add("insert decommission", new.machine, new.clone())
+            .await?;
+        let holding = |Operation { row, .. }: &Operation| {
+            (row.machine == Some(new.machine) && holds(&row.state)).then_some(row.id)
         };
-        self.insert_kept(epoch, Entry(entry), "recovery_epoch_pkey")
-            .await?;
-        self.await_act_of(decided.act, "recovery_epoch_act_id_fkey")?;
-        self.statement("enter recovery mode").await?;
-        self.set::<(), Installation>((Relation::Installation, 0), (), |row| {
-            row.epoch = epoch;
-            row.recovery_mode = true;
-        })
-        .await
-    }
-
-    async fn exit_recovery(
-        &mut self,
-        facts: &BTreeMap<String, String>,
-        decided: &Decided,
-    ) -> Out<()> {
-        self.statement("insert recovery exit").await?;
-        let exit = RecoveryExit {
-            facts: facts.clone(),
-            decided: decided.clone(),
-        };
-        self.insert_kept(decided.epoch, Exit(exit), "recovery_exit_pkey")
-            .await?;
-        self.await_act_of(decided.act, "recovery_exit_act_id_fkey")?;
-        self.statement("leave recovery mode").await?;
-        self.set::<(), Installation>((Relation::Installation, 0), (), |row| {
-            row.recovery_mode = false;
-        })
-        .await
-    }
-
-    async fn set_scope(&mut self, of: MachineId, to: ScopeState, _epoch: EpochId) -> Out<()> {
-        self.statement("set scope").await?;
-        self.set::<_, MachineRow>((Relation::Machine, of.bits()), of, |row| row.scope = to)
-            .await
-    }
-
-    async fn insert_scope_accounting(&mut self, new: &NewScopeAccounting) -> Out<()> {
-        self.statement("insert scope accounting").await?;
-        let key = (new.machine, new.revision.0);
-        self.insert_kept(key, new.clone(), "scope_accounting_pkey")
-            .await?;
-        self.refers_to_readings([
-            (new.start, "scope_accounting_start_observation_fkey"),
-            (new.end, "scope_accounting_end_observation_fkey"),
-        ])?;
-        self.await_act_of(new.decided.act, "scope_accounting_act_id_fkey")
-    }
-
-    async fn insert_scope_mark(&mut self, new: &NewScopeMark) -> Out<()> {
-        self.statement("insert scope mark").await?;
-        let key = (new.machine, new.revision.0);
-        self.insert_kept(key, new.clone(), "scope_mark_pkey")
-            .await?;
-        self.refers_to_readings([(new.observation, "scope_mark_observation_id_fkey")])?;
-        self.await_act_of(new.decided.act, "scope_mark_act_id_fkey")
-    }
-
-    async fn insert_scope_release(&mut self, new: &NewScopeRelease) -> Out<()> {
-        self.statement("insert scope release").await?;
-        let key = (new.machine, new.revision.0);
-        self.insert_kept(key, new.clone(), "scope_release_pkey")
-            .await?;
-        let mark = (new.machine, new.mark.0);
-        self.refers_to_kept::<_, NewScopeMark>(&mark, "scope_release_mark_fkey")?;
-        self.await_act_of(new.decided.act, "scope_release_act_id_fkey")
-    }
-
-    async fn insert_decommission(&mut self, new: &NewDecommission) -> Out<()> {
-        self.statement("insert decommission").await?;
-        self.insert_kept(new.machine, new.clone(), "decommission_pkey")
-            .await?;
-        self.await_act_of(new.decided.act, "decommission_act_id_fkey")?;
-        self.statement("retire operations").await?;
-        let holding: Vec<OperationId> = self.look(|tables, eye| {
-            let operations = tables.execution.operations.values(eye);
-            operations
-                .filter(|one| one.row.machine == Some(new.machine) && holds(&one.row.state))
-                .map(|one| one.row.id)
-                .collect()
-        });
-        for id in holding {
-            self.set::<_, Operation>((Relation::Operation, id.bits()), id, |row| {
-                row.retired = true;
-            })
-            .await?;
+        for id in self.select("retire operations", holding).await? {
+            let retire = |row: &mut Operation| row.retired = true;
+            self.change_row(id, |_, _| true, retire).await?;
         }
         Ok(())
     }
 }
 
-impl FreezeWrites for Session {
-    async fn freeze(&mut self, fact: &Frozen, _reason: Option<&str>) -> Out<()> {
-        self.frozen(fact, true).await
+impl Insert<NewFreeze> for Session {
+    async fn insert(&mut self, new: &NewFreeze) -> Out<()> {
+        self.frozen(new.0, true).await
     }
+}
 
-    async fn unfreeze(&mut self, fact: &Frozen, _reason: &str) -> Out<()> {
-        self.frozen(fact, false).await
+impl Insert<NewUnfreeze> for Session {
+    async fn insert(&mut self, new: &NewUnfreeze) -> Out<()> {
+        self.frozen(new.0, false).await
     }
 }
 
 impl Session {
-    async fn frozen(&mut self, fact: &Frozen, to: bool) -> Out<()> {
-        self.statement("insert freeze fact").await?;
+    async fn frozen(&mut self, fact: Frozen, to: bool) -> Out<()> {
         let key = (fact.machine, fact.revision.0);
-        self.insert_kept(key, *fact, "scope_freeze_pkey").await?;
-        self.await_act_of(fact.act, "scope_freeze_act_id_fkey")?;
-        self.statement("set frozen").await?;
-        let lock = (Relation::Machine, fact.machine.bits());
-        self.set::<_, MachineRow>(lock, fact.machine, |row| row.frozen = to)
-            .await
+        self.add("insert freeze fact", key, fact).await?;
+        let next = |row: &mut MachineRow| row.frozen = to;
+        self.update("set frozen", key.0, next).await.map(drop)
     }
 }

@@ -3,26 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bronzeward_engine::ports::store::{Dependency, EntryKind, EntryOfDraft, ReleaseSourceRow};
-use bronzeward_words::HeadKind;
-use bronzeward_words::Purpose;
-use bronzeward_words::id::RevisionId;
-use bronzeward_words::id::{DraftId, MachineId, OperationId, ReleaseId};
+use bronzeward_engine::ports::store::ReleaseSourceRow;
+use bronzeward_words::id::{MachineId, OperationId, ReleaseId, RevisionId};
+use bronzeward_words::{HeadKind, Purpose};
 
 use crate::pg::{Eye, Tables};
 use crate::store::execution::release::{MachineOfRelease, machines, sources};
-
-/// A draft's entries.
-pub(super) fn entries(
-    tables: &Tables,
-    eye: Eye,
-    of: DraftId,
-) -> impl Iterator<Item = &EntryOfDraft> {
-    let first = (of, EntryKind::ImportBase, String::new());
-    let rows = tables.authoring.draft_entries.range(eye, first..);
-    rows.take_while(move |((draft, ..), _)| *draft == of)
-        .map(|(_, entry)| entry)
-}
 
 /// A release's rows as one check sees them.
 pub(super) struct Whole<'t> {
@@ -133,11 +119,7 @@ impl Whole<'_> {
 
     /// It has an encryption dependency on its own key version.
     fn is_encrypted(&self, of: &MachineOfRelease) -> bool {
-        let key = Dependency {
-            object: of.new.key.name.clone(),
-            version: of.new.key.version,
-            created: of.new.key.created.to_string(),
-        };
+        let key = of.new.encryption();
         let rows = &self.tables.execution;
         let id = rows.versions.get(self.eye, &key);
         let status = id.and_then(|id| rows.statuses.get(self.eye, id));

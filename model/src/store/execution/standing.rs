@@ -9,11 +9,11 @@ use bronzeward_engine::ports::store::{DriftRecord, FreezeRecord, Seen, Standing,
 use bronzeward_words::TimelineKind;
 use bronzeward_words::id::MachineId;
 
-use super::Out;
 use crate::pg::session::Session;
+use crate::store::execution::drift::{Drift, open_drift};
 use crate::store::execution::node_observation::{latest, latest_configuration};
-use crate::store::execution::operation::{Drift, open_drift};
-use crate::store::execution::statement::owned;
+use crate::store::kept::Out;
+use crate::store::page::owned;
 
 /// The reason that a freeze's entry tells.
 fn reason(data: &Member) -> Option<String> {
@@ -29,7 +29,7 @@ fn reason(data: &Member) -> Option<String> {
 impl StandingReads for Session {
     async fn standings(&mut self, machines: &[MachineId]) -> Out<BTreeMap<MachineId, Standing>> {
         let mut found: BTreeMap<MachineId, Standing> = BTreeMap::new();
-        self.read("read artifacts", |tables, eye| {
+        self.query("read artifacts", |tables, eye| {
             for machine in machines {
                 let Some(state) = tables.authoring.machine_states.get(eye, machine) else {
                     continue;
@@ -50,7 +50,7 @@ impl StandingReads for Session {
             }
         })
         .await?;
-        self.read("read observed configurations", |tables, eye| {
+        self.query("read observed configurations", |tables, eye| {
             for machine in machines {
                 let Some(observation) = latest_configuration(tables, eye, *machine) else {
                     continue;
@@ -64,7 +64,7 @@ impl StandingReads for Session {
             }
         })
         .await?;
-        self.read("read open drift", |tables, eye| {
+        self.query("read open drift", |tables, eye| {
             for machine in machines {
                 let Some(Drift {
                     drift: open,
@@ -84,7 +84,7 @@ impl StandingReads for Session {
             }
         })
         .await?;
-        self.read("read freezes", |tables, eye| {
+        self.query("read freezes", |tables, eye| {
             for machine in machines {
                 let row = tables.authoring.machines.get(eye, machine);
                 if !row.is_some_and(|row| row.frozen) {
@@ -107,7 +107,7 @@ impl StandingReads for Session {
             }
         })
         .await?;
-        self.read("read the latest readings", |tables, eye| {
+        self.query("read the latest readings", |tables, eye| {
             for machine in machines {
                 let Some(latest) = latest(tables, eye, *machine) else {
                     continue;

@@ -4,19 +4,20 @@ use std::sync::Arc;
 
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_engine::ports::store::{
-    EntryRow, NewEntry, Order, Page, Paged, TimelinePage, TimelineReads, TimelineWrites,
+    EntryRow, EventsOf, LastRefusal, List, NewEntry, Order, Page, Paged, Read, TimelinePage,
+    TimelineReads, TimelineWrites,
 };
 use bronzeward_engine::rows::MachineRow;
 use bronzeward_words::TimelineKind;
-use bronzeward_words::id::{MachineId, OperationId, PlanId};
+use bronzeward_words::id::{MachineId, OperationId};
 
-use super::Out;
-use super::statement::{kept, maybe, one, overfetch, owned, row};
 use crate::change::{Change, Changed};
 use crate::journal::Journal;
 use crate::pg::session::Session;
-use crate::pg::{Eye, Relation, Row, Tables};
+use crate::pg::{Eye, Row, Tables};
 use crate::store::execution::job::Operation;
+use crate::store::kept::Out;
+use crate::store::page::{owned, paged};
 
 /// That an operation is named by an entry.
 #[derive(Clone, Copy, Debug)]
@@ -41,13 +42,6 @@ impl Row<(MachineId, i64)> for EntryRow {
 }
 
 impl Row<(OperationId, i64)> for EntryRow {}
-
-kept!(
-    EntryRow, (MachineId, i64) => execution.timelines;
-    EntryRow, (OperationId, i64) => execution.events;
-    Named, (OperationId, i64, Option<MachineId>) => execution.named;
-    MachineRow, MachineId => authoring.machines;
-);
 
 /// The entries that name an operation, from a number on, in the order of their numbers.
 pub(super) fn entries_of(
@@ -75,20 +69,20 @@ impl TimelineReads for Session {
             let newest = owned(&tables.execution.timelines, eye, of, 0, i64::MAX).next_back();
             newest.map(|(number, _)| TimelineRevision(number))
         };
-        let read = self.read("read timeline", |tables, eye| {
+        let read = self.query("read timeline", |tables, eye| {
             let rows = &tables.execution.timelines;
             let items: Vec<EntryRow> = match page.order {
                 Order::Own | Order::Oldest => {
                     let from = after.map_or(0, |after| after.saturating_add(1));
                     let rows = owned(rows, eye, of, from, i64::MAX);
-                    rows.take(overfetch(page))
+                    rows.take(usize::from(page.limit) + 1)
                         .map(|(_, entry)| entry.clone())
                         .collect()
                 }
                 Order::Newest => {
                     let to = after.map_or(i64::MAX, |after| after.saturating_sub(1));
                     let rows = owned(rows, eye, of, 0, to.max(0)).rev();
-                    rows.take(overfetch(page))
+                    rows.take(usize::from(page.limit) + 1)
                         .map(|(_, entry)| entry.clone())
                         .collect()
                 }
@@ -98,7 +92,7 @@ impl TimelineReads for Session {
         let (items, mut newest) = read.await?;
         if items.is_empty() {
             // No row of the page carries it, so it is asked for.
-            newest = self.read("read timeline's tail", tail).await?;
+            newest = self.query("read timeline's tail", tail).await?;
         }
         let paged = Paged::from_overfetched(items, page.limit);
         Ok(TimelinePage {
@@ -107,9 +101,11 @@ impl TimelineReads for Session {
             tail: newest,
         })
     }
+}
 
-    async fn last_refusal(&mut self, machine: MachineId, plan: PlanId) -> Out<Option<EntryRow>> {
-        self.read("read last refusal", |tables, eye| {
+impl Read<LastRefusal, EntryRow> for Session {
+    async fn read(&mut self, LastRefusal(machine, plan): LastRefusal) -> Out<Option<EntryRow>> {
+        self.query("read last refusal", |tables, eye| {
             let mut entries = owned(&tables.execution.timelines, eye, machine, 0, i64::MAX).rev();
             let last = entries
                 .find(|(_, entry)| entry.kind == TimelineKind::Refusal && entry.plan == Some(plan));
@@ -117,16 +113,13 @@ impl TimelineReads for Session {
         })
         .await
     }
+}
 
-    async fn operation_events(
-        &mut self,
-        of: OperationId,
-        page: &Page<i64>,
-    ) -> Out<Paged<EntryRow>> {
-        self.read("read events", |tables, eye| {
+impl List<EventsOf, i64, EntryRow> for Session {
+    async fn list(&mut self, of: &EventsOf, page: &Page<i64>) -> Out<Paged<EntryRow>> {
+        self.query("read events", |tables, eye| {
             let from = page.after.map_or(0, |after| after.saturating_add(1));
-            let rows = entries_of(tables, eye, of, from).take(overfetch(page));
-            Paged::from_overfetched(rows.cloned().collect(), page.limit)
+            paged(entries_of(tables, eye, of.0, from).cloned(), page)
         })
         .await
     }
@@ -136,53 +129,42 @@ impl Session {
     /// What an entry's foreign keys lock, and its place under its operation.
     async fn named_by(&mut self, of: Option<MachineId>, entry: &EntryRow) -> Out<()> {
         if let Some(operation) = entry.operation {
-            self.put_kept((operation, entry.number, of), Named)?;
+            self.put((operation, entry.number, of), Named)?;
         }
-        if let Some(act) = entry.act {
-            self.await_act_of(act, "timeline_event_act_id_fkey")?;
+        let by = entry.actor.map(|by| by.principal);
+        for (name, parent) in [
+            ("timeline_event_act_id_fkey", entry.act.into()),
+            ("timeline_event_machine_id_fkey", of.into()),
+            ("timeline_event_operation_id_fkey", entry.operation.into()),
+            ("timeline_event_principal_id_fkey", by.into()),
+        ] {
+            self.follow(name, parent).await?;
         }
-        let named = [
-            maybe(Relation::Machine, of),
-            maybe(Relation::Operation, entry.operation),
-            maybe(Relation::Principal, entry.actor.map(|by| by.principal)),
-        ];
-        self.refer(named.into_iter().flatten()).await
+        Ok(())
     }
 }
 
 impl TimelineWrites for Session {
     async fn append_entry(&mut self, of: MachineId, entry: &NewEntry) -> Out<TimelineRevision> {
-        self.statement("number entry").await?;
-        let lock = row(Relation::Machine, of);
-        let machine = self
-            .target_kept(lock, &of, |_: &MachineRow, _| true)
-            .await?;
-        let mut machine = one(machine)?;
-        machine.timeline = TimelineRevision(machine.timeline.0 + 1);
-        let revision = machine.timeline;
-        self.put_kept(of, machine)?;
+        let count = |row: &mut MachineRow| row.timeline = row.timeline.next();
+        let revision = self.update("number entry", of, count).await?.timeline;
         self.statement(entry.kind.as_str()).await?;
         let entry = EntryRow::of(revision, entry);
         let key = (of, revision.0);
-        self.insert_kept(key, entry.clone(), "timeline_event_machine_key")
+        self.put_free(key, entry.clone(), "timeline_event_machine_key")
             .await?;
         self.named_by(Some(of), &entry).await?;
         Ok(revision)
     }
 
     async fn append_event(&mut self, of: OperationId, entry: &NewEntry) -> Out<i64> {
-        self.statement("number event").await?;
-        let lock = row(Relation::Operation, of);
-        let operation = self.target_kept(lock, &of, |_: &Operation, _| true).await?;
-        let mut operation = one(operation)?;
-        operation.row.last_event += 1;
-        let number = operation.row.last_event;
-        self.put_kept(of, operation)?;
+        let count = |of: &mut Operation| of.row.last_event += 1;
+        let number = self.update("number event", of, count).await?.row.last_event;
         self.statement(entry.kind.as_str()).await?;
         let mut entry = EntryRow::of(TimelineRevision(number), entry);
         entry.operation = Some(of);
         let key = (of, number);
-        self.insert_kept(key, entry.clone(), "timeline_event_job_key")
+        self.put_free(key, entry.clone(), "timeline_event_job_key")
             .await?;
         self.named_by(None, &entry).await?;
         Ok(number)

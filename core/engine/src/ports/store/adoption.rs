@@ -1,18 +1,23 @@
-//! The adoption record and what holds a machine's scope.
+//! The adoption record.
 
-use std::future::Future;
 use std::sync::Arc;
 
+use bronzeward_core::drift::Resolution;
 use bronzeward_core::fence::Fence;
+use bronzeward_core::operation::OperationState;
 use bronzeward_core::plan::Binding;
 use bronzeward_core::release::Applied;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::{MachineId, ObservationId, OperationId, PlanId};
+use bronzeward_words::OperationKind;
+use bronzeward_words::id::{ObservationId, OperationId};
 
-use super::StoreError;
+use crate::ports::store::DriftEnd;
+use crate::rows::OperationRow;
 
-/// An adoption to be recorded under its machine's lock.
+/// An adoption to be recorded under its machine's lock: the operation, the record, Applied and
+/// Desired, and the drift record closed. `Unique("operation_plan_key")` where the plan has an
+/// operation.
 #[derive(Clone, Debug)]
 pub struct NewAdoption {
     pub operation: OperationId,
@@ -30,24 +35,25 @@ pub struct NewAdoption {
     pub at: DbTime,
 }
 
-pub trait AdoptionReads {
-    fn operation_of_plan(
-        &mut self,
-        plan: PlanId,
-    ) -> impl Future<Output = Result<Option<OperationId>, StoreError>> + Send;
+impl NewAdoption {
+    pub fn operation_row(&self) -> OperationRow {
+        let (bound, fence) = (&self.binding, &self.fence);
+        OperationRow {
+            kind: OperationKind::Adopt,
+            state: OperationState::Completed.as_str().to_owned(),
+            fence: Some(fence.clone()),
+            machine: Some(bound.machine),
+            plan: Some(bound.id),
+            ..OperationRow::queued(self.operation, bound.cluster, fence.epoch, self.at)
+        }
+    }
 
-    /// The operation of the machine that is in a holding state and not retired.
-    fn scope_holder(
-        &mut self,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Option<OperationId>, StoreError>> + Send;
-}
-
-pub trait AdoptionWrites {
-    /// The operation, the record, Applied and Desired, and the drift record closed as
-    /// adopted. `Unique("operation_plan_key")` where the plan has an operation.
-    fn insert_adoption(
-        &mut self,
-        adoption: &NewAdoption,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+    pub fn drift_end(&self) -> Option<DriftEnd> {
+        self.closed.map(|(opened, revision)| DriftEnd {
+            opened,
+            resolution: Resolution::Adopted,
+            revision,
+            at: self.at,
+        })
+    }
 }

@@ -1,7 +1,6 @@
 //! What failed of a release, and that an approver let the rest of it go on.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::future::Future;
 
 use bronzeward_core::operation::preflight::EarlierFailure;
 use bronzeward_core::principal::Signed;
@@ -9,7 +8,7 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, MachineId, OperationId, ReleaseId};
 
-use super::StoreError;
+use crate::ports::store::Reply;
 
 /// That a release goes on after an operation of it had failed, as it is recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,13 +32,5 @@ pub trait ContinuationReads {
     fn earlier_failures(
         &mut self,
         releases: &BTreeSet<ReleaseId>,
-    ) -> impl Future<Output = Result<BTreeMap<ReleaseId, EarlierFailure>, StoreError>> + Send;
-}
-
-pub trait ContinuationWrites {
-    /// Once a failure.
-    fn insert_continuation(
-        &mut self,
-        new: &NewContinuation,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+    ) -> impl Reply<BTreeMap<ReleaseId, EarlierFailure>>;
 }

@@ -2,15 +2,15 @@
 //! sessions on which they are classified.
 
 use std::collections::BTreeSet;
-use std::future::Future;
 use std::time::Duration;
 
 use bronzeward_core::dependency::status::{AlertKind, Progress, Status};
 use bronzeward_core::dependency::{Class, Reason};
+use bronzeward_core::release::StatusRow;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{DependencyAlertId, DependencyId, EpochId, ReleaseId};
 
-use super::{Dependency, Page, Paged, Store, StoreError};
+use crate::ports::store::{Dependency, Reply, Store};
 
 /// A version with its latest status.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,8 @@ pub struct AlertRow {
     pub at: DbTime,
 }
 
-/// An alert with the releases that it names.
+/// An alert with the releases that it names. Its number is taken under the lock of the monitor's
+/// row, so numbers become visible in their order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DependencyAlert {
     pub row: AlertRow,
@@ -66,69 +67,18 @@ pub enum MonitorStep {
 }
 
 pub trait DependencyReads {
-    /// By identifier; those of some classes, or all where none is named.
-    fn dependencies(
-        &mut self,
-        classes: &[Class],
-        page: &Page<DependencyId>,
-    ) -> impl Future<Output = Result<Paged<DependencyRow>, StoreError>> + Send;
-
-    fn dependency(
-        &mut self,
-        id: DependencyId,
-    ) -> impl Future<Output = Result<Option<DependencyRow>, StoreError>> + Send;
-
-    /// The releases that depend on a version, by identifier.
-    fn dependents(
-        &mut self,
-        of: &Dependency,
-        page: &Page<ReleaseId>,
-    ) -> impl Future<Output = Result<Paged<ReleaseId>, StoreError>> + Send;
-
-    /// In the order in which they were recorded; one version's, or all.
-    fn dependency_alerts(
-        &mut self,
-        of: Option<DependencyId>,
-        page: &Page<DependencyAlertId>,
-    ) -> impl Future<Output = Result<Paged<AlertRow>, StoreError>> + Send;
-
     /// The first `most` alerts after a number, each with its own.
-    fn unlogged_alerts(
-        &mut self,
-        after: i64,
-        most: u16,
-    ) -> impl Future<Output = Result<Vec<(i64, DependencyAlert)>, StoreError>> + Send;
+    fn unlogged_alerts(&mut self, after: i64, most: u16)
+    -> impl Reply<Vec<(i64, DependencyAlert)>>;
 
     /// The releases that were told of a version's deletion at this time.
     fn told_of_deletion(
         &mut self,
         of: DependencyId,
         scheduled: &str,
-    ) -> impl Future<Output = Result<BTreeSet<ReleaseId>, StoreError>> + Send;
+    ) -> impl Reply<BTreeSet<ReleaseId>>;
 
-    fn monitor_progress(&mut self) -> impl Future<Output = Result<Progress, StoreError>> + Send;
-}
-
-pub trait DependencyWrites {
-    /// Replaces the status of a version whose row is held FOR UPDATE.
-    fn record_status(
-        &mut self,
-        of: DependencyId,
-        status: &Status,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// Records an alert under the next number, which is taken under the lock of the monitor's
-    /// row: numbers become visible in their order.
-    fn insert_dependency_alert(
-        &mut self,
-        alert: &DependencyAlert,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// Changes the monitor's row. Its progress never goes back, whatever the clock does.
-    fn advance_monitor(
-        &mut self,
-        step: MonitorStep,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+    fn monitor_progress(&mut self) -> impl Reply<Progress>;
 }
 
 /// How long a session may stand still before the server ends it.
@@ -144,24 +94,44 @@ pub struct Patience {
 pub trait Sessions: Store {
     type Session: DependencySession<Tx = Self::Tx>;
 
-    fn session(
-        &self,
-        patience: Patience,
-    ) -> impl Future<Output = Result<Self::Session, StoreError>> + Send;
+    fn session(&self, patience: Patience) -> impl Reply<Self::Session>;
 }
 
 /// One session with the database. Every transaction begun here runs on it, and none begins once
 /// it has ended: by the server, by a failure, or with this value. What it holds goes with it.
 pub trait DependencySession: Store {
     /// Holds a version for this session, unless another session does.
-    fn try_hold(
-        &self,
-        dependency: DependencyId,
-    ) -> impl Future<Output = Result<bool, StoreError>> + Send;
+    fn try_hold(&self, dependency: DependencyId) -> impl Reply<bool>;
 
     /// Gives a held version back.
-    fn let_go(
-        &self,
-        dependency: DependencyId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+    fn let_go(&self, dependency: DependencyId) -> impl Reply<()>;
+}
+
+/// The monitor's one row. Its progress never goes back, whatever the clock does.
+pub struct TheMonitor;
+
+/// The versions of some classes, or all where none is named.
+pub struct InClasses(pub Vec<Class>);
+
+/// Every version and creation time of these objects of the provider.
+pub struct VersionsOf(pub BTreeSet<String>);
+
+/// The releases that depend on a version.
+pub struct DependentsOf(pub Dependency);
+
+/// One version's alerts, or all, in the order in which they were recorded.
+pub struct AlertsOf(pub Option<DependencyId>);
+
+impl DependencyRow {
+    /// What a publication compares of it.
+    pub fn compared(self) -> StatusRow {
+        StatusRow {
+            id: self.id,
+            object: self.dependency.object,
+            version: self.dependency.version,
+            created: self.dependency.created,
+            class: self.status.class,
+            recorded_at: self.status.recorded_at,
+        }
+    }
 }

@@ -2,16 +2,12 @@
 //!
 //! The revisions that entries propose, and heads, are in `store/head.rs`.
 
-use std::future::Future;
-
 use bronzeward_core::principal::Actor;
 use bronzeward_core::revision::{Etag, EtagToken};
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::{ClusterId, DraftId, EpochId, OperationId};
+use bronzeward_words::id::{ClusterId, DraftId, EpochId, ReleaseId, RevisionId};
 
-use super::{Guard, Page, Paged, StoreError, Written};
-use crate::rows::DraftRow;
-use bronzeward_words::id::RevisionId;
+use crate::rows::{DraftRow, DraftStateRow};
 
 #[derive(Clone, Debug)]
 pub struct NewDraft {
@@ -33,6 +29,16 @@ pub enum EntryKind {
 }
 
 impl EntryKind {
+    pub fn parse(text: &str) -> Option<Self> {
+        let all = [
+            Self::ImportBase,
+            Self::Fragment,
+            Self::Profile,
+            Self::Assignment,
+        ];
+        all.into_iter().find(|kind| kind.as_str() == text)
+    }
+
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::ImportBase => "import-base",
@@ -64,58 +70,44 @@ impl EntryOfDraft {
     }
 }
 
-pub trait DraftReads {
-    fn draft(
-        &mut self,
-        id: DraftId,
-    ) -> impl Future<Output = Result<Option<DraftRow>, StoreError>> + Send;
-
-    /// Of one cluster, if it is given.
-    fn drafts(
-        &mut self,
-        cluster: Option<ClusterId>,
-        page: &Page<DraftId>,
-    ) -> impl Future<Output = Result<Paged<DraftRow>, StoreError>> + Send;
-
-    fn draft_entries(
-        &mut self,
-        id: DraftId,
-    ) -> impl Future<Output = Result<Vec<EntryOfDraft>, StoreError>> + Send;
-
-    /// The publish operation queued or running for the draft, at any revision of it.
-    fn active_publication(
-        &mut self,
-        draft: DraftId,
-    ) -> impl Future<Output = Result<Option<OperationId>, StoreError>> + Send;
+impl NewDraft {
+    pub fn row(&self, at: DbTime) -> DraftRow {
+        DraftRow {
+            id: self.id,
+            cluster: self.cluster,
+            title: self.title.clone(),
+            state: DraftStateRow::Open,
+            etag: self.etag,
+            created_by: self.by.into(),
+            created_at: at,
+        }
+    }
 }
 
-pub trait DraftWrites {
-    fn insert_draft(
-        &mut self,
-        draft: &NewDraft,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The drafts of one cluster, or all.
+pub struct DraftsOf(pub Option<ClusterId>);
 
-    /// Sets or replaces the entry of a draft held FOR UPDATE.
-    fn set_draft_entry(
-        &mut self,
-        draft: DraftId,
-        entry: &EntryOfDraft,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// A draft's entries, in their order.
+pub struct EntriesOf(pub DraftId);
 
-    /// Writes revision + 1 under a fresh token, if the draft is as `guard` says.
-    fn advance_draft(
-        &mut self,
-        draft: DraftId,
-        guard: &Guard,
-        token: EtagToken,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+/// A draft's next revision under a fresh token, and its next state if it has one.
+pub struct DraftChange {
+    pub token: EtagToken,
+    pub state: Option<DraftStateRow>,
+}
 
-    /// `advance_draft` into `discarded`.
-    fn discard_draft(
-        &mut self,
-        draft: DraftId,
-        guard: &Guard,
-        token: EtagToken,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+impl DraftChange {
+    pub const fn advance(token: EtagToken) -> Self {
+        Self { token, state: None }
+    }
+
+    pub const fn discard(token: EtagToken) -> Self {
+        let state = Some(DraftStateRow::Discarded);
+        Self { token, state }
+    }
+
+    pub const fn publish(release: ReleaseId, token: EtagToken) -> Self {
+        let state = Some(DraftStateRow::Published(release));
+        Self { token, state }
+    }
 }

@@ -3,28 +3,25 @@
 //!
 //! The draft transaction inserts revisions; only a publication moves a head.
 
-use bronzeward_words::HeadKind;
 use std::collections::BTreeSet;
-use std::future::Future;
 
 use bronzeward_core::head::{AssignmentContent, ProfileContent};
 use bronzeward_core::principal::Signed;
+use bronzeward_core::revision::{Etag, EtagToken};
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::envelope::{Baseline, Kept};
 use bronzeward_machineconfig::secret::reference;
 use bronzeward_machineconfig::secret::reference::{Declaration, Declarations};
-use bronzeward_machineconfig::secret::sanitized::Sanitized;
-use bronzeward_words::Layer;
 use bronzeward_words::canonical::DigestKey;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, DraftId, EpochId, FragmentRevisionId, HeadId,
-    ImportBaseRevisionId, IngestionId, MachineId, ProfileRevisionId,
+    ImportBaseRevisionId, IngestionId, MachineId, ProfileRevisionId, RevisionId,
 };
 use bronzeward_words::name::Name;
+use bronzeward_words::{HeadKind, Layer};
 
-use super::{Page, Paged, StoreError};
+use crate::ports::store::Reply;
 use crate::rows::HeadRow;
-use bronzeward_words::id::RevisionId;
 
 /// Who wrote a revision, for which draft, when.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,111 +128,68 @@ pub struct AssignmentRevisionRow {
     pub created_at: DbTime,
 }
 
-pub trait SourceReads {
-    fn head(
-        &mut self,
-        id: HeadId,
-    ) -> impl Future<Output = Result<Option<HeadRow>, StoreError>> + Send;
-
-    /// Of one cluster, if it is given.
-    fn heads(
-        &mut self,
-        kind: HeadKind,
-        cluster: Option<ClusterId>,
-        page: &Page<HeadId>,
-    ) -> impl Future<Output = Result<Paged<HeadRow>, StoreError>> + Send;
-
-    /// The heads of a kind by subject: names, or machine identifiers.
-    fn heads_of(
-        &mut self,
-        cluster: ClusterId,
-        kind: HeadKind,
-        subjects: &BTreeSet<String>,
-    ) -> impl Future<Output = Result<Vec<HeadRow>, StoreError>> + Send;
-
-    /// The revisions of the given identifiers that exist, by identifier.
-    fn fragment_revisions(
-        &mut self,
-        ids: &BTreeSet<FragmentRevisionId>,
-    ) -> impl Future<Output = Result<Vec<FragmentRevisionRow>, StoreError>> + Send;
-
-    fn import_base(
-        &mut self,
-        id: ImportBaseRevisionId,
-    ) -> impl Future<Output = Result<Option<ImportBaseRow>, StoreError>> + Send;
-
-    fn profile_revisions(
-        &mut self,
-        ids: &BTreeSet<ProfileRevisionId>,
-    ) -> impl Future<Output = Result<Vec<ProfileRevisionRow>, StoreError>> + Send;
-
-    fn assignment_revisions(
-        &mut self,
-        ids: &BTreeSet<AssignmentRevisionId>,
-    ) -> impl Future<Output = Result<Vec<AssignmentRevisionRow>, StoreError>> + Send;
-
-    /// The identifiers of a name's revisions, published or not.
-    fn revisions_of(
-        &mut self,
-        head: &HeadRow,
-        page: &Page<RevisionId>,
-    ) -> impl Future<Output = Result<Paged<RevisionId>, StoreError>> + Send;
-
-    /// The reference rows of a revision, by name.
-    fn references(
-        &mut self,
-        revision: RevisionId,
-    ) -> impl Future<Output = Result<Vec<ReferenceRow>, StoreError>> + Send;
-
-    /// Every reference row of a cluster under one of `names`.
-    fn references_named(
-        &mut self,
-        cluster: ClusterId,
-        names: &BTreeSet<reference::Name>,
-    ) -> impl Future<Output = Result<Vec<ReferenceRow>, StoreError>> + Send;
-
-    /// The versions of digest keys that a cluster's references were made under.
-    fn digest_keys(
-        &mut self,
-        cluster: ClusterId,
-    ) -> impl Future<Output = Result<Vec<DigestKey>, StoreError>> + Send;
-
-    /// Every reference row of a cluster whose value has one of the keyed digests.
-    fn references_of_digests(
-        &mut self,
-        cluster: ClusterId,
-        digests: &BTreeSet<[u8; 32]>,
-    ) -> impl Future<Output = Result<Vec<ReferenceRow>, StoreError>> + Send;
+/// A head that a publication introduces. `Unique("head_name_key")` where another one was first.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NewHead {
+    pub id: HeadId,
+    pub cluster: ClusterId,
+    pub kind: HeadKind,
+    pub subject: String,
+    pub layer: Option<Layer>,
+    pub revision: RevisionId,
+    pub etag: Etag,
 }
 
-pub trait SourceWrites {
-    fn insert_fragment(
-        &mut self,
-        new: &NewFragment,
-        text: &Sanitized,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+impl NewHead {
+    pub fn row(&self, at: DbTime) -> HeadRow {
+        HeadRow {
+            id: self.id,
+            cluster: self.cluster,
+            subject: self.subject.clone(),
+            layer: self.layer,
+            revision: Some(self.revision),
+            etag: self.etag,
+            created_at: at,
+        }
+    }
+}
 
-    fn insert_import_base(
-        &mut self,
-        new: &NewImportBase,
-        text: &Sanitized,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// A head moves to a revision, or to none, one head revision on.
+pub struct HeadMove {
+    pub revision: Option<RevisionId>,
+    /// A fragment's new layer; a head without a revision keeps its last.
+    pub layer: Option<Layer>,
+    pub token: EtagToken,
+}
 
-    fn insert_profile(
-        &mut self,
-        new: &NewProfile,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The references of a revision that this transaction inserted.
+pub struct NewReferences {
+    pub revision: RevisionId,
+    pub cluster: ClusterId,
+    pub rows: Vec<ReferenceRow>,
+}
 
-    fn insert_assignment(
-        &mut self,
-        new: &NewAssignment,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The heads of a kind, of one cluster or of all.
+pub struct HeadsOf(pub HeadKind, pub Option<ClusterId>);
 
-    /// The references of a revision that this transaction inserted.
-    fn insert_references(
-        &mut self,
-        revision: RevisionId,
-        cluster: ClusterId,
-        rows: &[ReferenceRow],
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The heads of a kind by subject: names, or machine identifiers.
+pub struct HeadsNamed(pub ClusterId, pub HeadKind, pub BTreeSet<String>);
+
+/// A machine's assignment head, if it ever had one.
+pub struct AssignmentOf(pub MachineId);
+
+/// The revisions of a head's name, published or not.
+pub struct RevisionsOf(pub HeadRow);
+
+/// Which references are asked for; they come by name.
+pub enum ReferenceFilter {
+    Of(RevisionId),
+    Named(ClusterId, BTreeSet<reference::Name>),
+    /// Those whose value has one of these keyed digests.
+    Digests(ClusterId, BTreeSet<[u8; 32]>),
+}
+
+pub trait SourceReads {
+    /// The versions of digest keys that a cluster's references were made under.
+    fn digest_keys(&mut self, cluster: ClusterId) -> impl Reply<Vec<DigestKey>>;
 }

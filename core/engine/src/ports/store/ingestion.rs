@@ -2,9 +2,6 @@
 //!
 //! Every write is on a claim held FOR UPDATE.
 
-use bronzeward_words::IngestionSource;
-use std::future::Future;
-
 use bronzeward_core::fence::Fence;
 use bronzeward_core::principal::Signed;
 use bronzeward_core::request::IdempotencyKey;
@@ -12,14 +9,14 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::taken::Taken;
 use bronzeward_words::canonical::Digest;
-use bronzeward_words::id::{ClusterId, DraftId, IngestionId, MachineId, OperationId, PrincipalId};
-use bronzeward_words::{IngestionKind, IngestionState, Review, Staging};
+use bronzeward_words::id::{ClusterId, DraftId, IngestionId, MachineId, PrincipalId};
+use bronzeward_words::{IngestionKind, IngestionSource, IngestionState, Review, Staging};
 
-use super::{Guard, Page, Paged, StoreError, Written};
 use crate::ports::provider::Ciphertext;
 use crate::rows::ClaimRow;
 
 /// A claim as its start commits it: held at generation 1, in the fence's epoch.
+/// `Unique("staging_claim_live_key")` where the request has a live claim already.
 #[derive(Clone, Debug)]
 pub struct NewClaim {
     pub id: IngestionId,
@@ -51,99 +48,109 @@ pub struct ClaimFilter {
     pub now: DbTime,
 }
 
-/// A claim's end clears its payload.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClaimEnd<'a> {
+impl NewClaim {
+    pub fn row(&self) -> ClaimRow {
+        ClaimRow {
+            id: self.id,
+            kind: self.kind,
+            mode: self.mode,
+            source: self.source.as_str().to_owned(),
+            state: IngestionState::Held.as_str().to_owned(),
+            review: self.review.map(|review| Review::as_str(review).to_owned()),
+            cluster: self.cluster,
+            draft: self.draft,
+            machine: self.machine,
+            by: self.by,
+            idempotency_key: self.key.as_ref().map(|key| key.as_str().to_owned()),
+            fence: self.fence.clone(),
+            epoch: self.fence.epoch,
+            lease_until: self.lease_until,
+            expires_at: self.expires_at,
+            created_at: self.created_at,
+            payload: None,
+            taken: None,
+        }
+    }
+}
+
+/// The claim of a principal's key that has not ended, whatever its times.
+pub struct ClaimOfKey(pub PrincipalId, pub IdempotencyKey);
+
+/// Claims that have not ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum LiveClaims {
+    All,
+    /// Past their absolute expiry, or transient and past their lease: a sweep abandons them.
+    Due,
+}
+
+/// What a write changes of a claim; `None` stays as it is.
+#[derive(Default)]
+pub struct ClaimChange {
+    pub state: Option<IngestionState>,
+    pub review: Option<Option<Review>>,
+    pub fence: Option<Fence>,
+    pub lease_until: Option<DbTime>,
+    pub payload: Option<Option<(String, [u8; 32])>>,
+    pub taken: Option<Option<Vec<Taken>>>,
+}
+
+impl ClaimChange {
+    pub fn extend(until: DbTime) -> Self {
+        Self {
+            lease_until: Some(until),
+            ..Self::default()
+        }
+    }
+
+    /// Keeps the envelope's ciphertext beside the digest of its plaintext.
+    pub fn stage(payload: &Ciphertext, digest: Digest) -> Self {
+        Self {
+            payload: Some(Some((payload.as_str().to_owned(), digest.0))),
+            ..Self::default()
+        }
+    }
+
+    pub fn take_over(fence: &Fence, until: DbTime) -> Self {
+        Self {
+            state: Some(IngestionState::Resumed),
+            fence: Some(fence.clone()),
+            ..Self::extend(until)
+        }
+    }
+
+    /// Ends the owner's lease. The envelope is staged before.
+    pub fn pause(until: DbTime) -> Self {
+        Self {
+            state: Some(IngestionState::Paused),
+            ..Self::extend(until)
+        }
+    }
+
+    /// A mark or a continuation gives a paused claim its next owner.
+    pub fn take_paused(fence: &Fence, until: DbTime, review: Option<Review>) -> Self {
+        Self {
+            state: Some(IngestionState::Held),
+            review: Some(review),
+            ..Self::take_over(fence, until)
+        }
+    }
+
+    pub fn abandon() -> Self {
+        Self {
+            state: Some(IngestionState::Abandoned),
+            payload: Some(None),
+            taken: Some(None),
+            ..Self::default()
+        }
+    }
+
     /// With what was taken out of its text.
-    Released(&'a [Taken]),
-    Abandoned,
-}
-
-pub trait ClaimReads {
-    /// A claim with its ingest operation.
-    fn claim(
-        &mut self,
-        id: IngestionId,
-    ) -> impl Future<Output = Result<Option<(ClaimRow, Option<OperationId>)>, StoreError>> + Send;
-
-    fn claims(
-        &mut self,
-        filter: &ClaimFilter,
-        page: &Page<IngestionId>,
-    ) -> impl Future<Output = Result<Paged<(ClaimRow, Option<OperationId>)>, StoreError>> + Send;
-
-    /// The claim of a principal's key that has not ended, whatever its times.
-    fn claim_of_key(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-    ) -> impl Future<Output = Result<Option<IngestionId>, StoreError>> + Send;
-
-    /// The claims that a sweep writes abandoned now: past their absolute expiry, or transient
-    /// and past their lease.
-    fn due_claims(&mut self) -> impl Future<Output = Result<Vec<IngestionId>, StoreError>> + Send;
-
-    /// The revision that opened a machine's open drift record, if it has one.
-    fn open_drift_revision(
-        &mut self,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Option<TimelineRevision>, StoreError>> + Send;
-}
-
-pub trait ClaimWrites {
-    /// `Unique("staging_claim_live_key")` where the request has a live claim already.
-    fn insert_claim(
-        &mut self,
-        claim: &NewClaim,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    fn extend_claim(
-        &mut self,
-        id: IngestionId,
-        guard: &Guard,
-        lease_until: DbTime,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
-
-    /// Stores the envelope's ciphertext beside the digest of its plaintext.
-    fn stage_claim(
-        &mut self,
-        id: IngestionId,
-        guard: &Guard,
-        payload: &Ciphertext,
-        digest: Digest,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
-
-    /// A takeover: `resumed` under its new owner.
-    fn take_over_claim(
-        &mut self,
-        id: IngestionId,
-        guard: &Guard,
-        fence: &Fence,
-        lease_until: DbTime,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
-
-    /// A pause: `paused` with its owner's lease ended. The envelope is staged before.
-    fn pause_claim(
-        &mut self,
-        id: IngestionId,
-        guard: &Guard,
-        lease_until: DbTime,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
-
-    /// A mark or a continuation takes a paused claim: `held` under its next owner.
-    fn take_paused_claim(
-        &mut self,
-        id: IngestionId,
-        guard: &Guard,
-        fence: &Fence,
-        lease_until: DbTime,
-        review: Option<Review>,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
-
-    fn end_claim(
-        &mut self,
-        id: IngestionId,
-        guard: &Guard,
-        end: ClaimEnd<'_>,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+    pub fn release(taken: &[Taken]) -> Self {
+        Self {
+            state: Some(IngestionState::Released),
+            taken: Some(Some(taken.to_vec())),
+            ..Self::abandon()
+        }
+    }
 }

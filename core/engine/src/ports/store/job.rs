@@ -1,22 +1,20 @@
-//! Operations as rows, and publish and ingest jobs' beginnings and ends.
+//! The rows of operations of every kind: how one begins, is found and changes.
 //!
-//! Every write is on a row held FOR UPDATE or inserted by the same transaction. What a plan's
-//! operation becomes is written in `store/operation.rs`.
-
-use std::future::Future;
+//! Every write is on a row held FOR UPDATE or inserted by the same transaction.
 
 use bronzeward_core::fence::Fence;
+use bronzeward_core::operation::{Common, OperationState};
 use bronzeward_core::principal::Signed;
-use bronzeward_core::problem::Problem;
+use bronzeward_core::problem::{Member, Problem};
 use bronzeward_core::release::BoundDraft;
-use bronzeward_core::revision::Revision;
+use bronzeward_core::revision::{Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{
     ClusterId, DraftId, EpochId, ImportBaseRevisionId, IngestionId, MachineId, OperationId, PlanId,
     ReleaseId,
 };
 
-use super::{Guard, Page, Paged, StoreError, Written};
 use crate::rows::OperationRow;
 
 /// A job to be recorded. Its first event is appended beside it.
@@ -64,61 +62,167 @@ pub struct OperationFilter {
     pub release: Option<ReleaseId>,
 }
 
-pub trait JobReads {
-    fn operation(
-        &mut self,
-        id: OperationId,
-    ) -> impl Future<Output = Result<Option<OperationRow>, StoreError>> + Send;
-
-    fn operations(
-        &mut self,
-        filter: &OperationFilter,
-        page: &Page<OperationId>,
-    ) -> impl Future<Output = Result<Paged<OperationRow>, StoreError>> + Send;
-
-    fn operation_of_claim(
-        &mut self,
-        claim: IngestionId,
-    ) -> impl Future<Output = Result<Option<OperationId>, StoreError>> + Send;
-
-    /// The publish job to claim next: the oldest that is queued or whose lease has lapsed, as
-    /// a read sees it. It is locked and looked at again before it is claimed.
-    fn publish_candidate(
-        &mut self,
-    ) -> impl Future<Output = Result<Option<OperationId>, StoreError>> + Send;
-
-    /// The running ingest operation that holds a draft revision's natural key.
-    fn active_ingestion(
-        &mut self,
-        draft: DraftId,
-        revision: Revision,
-    ) -> impl Future<Output = Result<Option<OperationRow>, StoreError>> + Send;
+impl NewJob {
+    /// `Unique("operation_active_ingest")` or `Unique("operation_active_publish")` refuses the row
+    /// where the draft revision has an active job of that kind.
+    pub fn row(&self, at: DbTime) -> OperationRow {
+        let queued = OperationRow {
+            draft: Some((self.bound.draft, self.bound.revision)),
+            created_by: Some(self.by),
+            ..OperationRow::queued(self.id, self.cluster, self.epoch, at)
+        };
+        match self.work.clone() {
+            NewWork::Publish => queued,
+            NewWork::Ingest {
+                machine,
+                claim,
+                fence,
+                lease_until,
+            } => OperationRow {
+                kind: OperationKind::Ingest,
+                state: "running".to_owned(),
+                machine: Some(machine),
+                claim: Some(claim),
+                fence: Some(fence),
+                lease_until: Some(lease_until),
+                ..queued
+            },
+        }
+    }
 }
 
-pub trait JobWrites {
-    /// `Unique("operation_active_ingest")` or `Unique("operation_active_publish")` where the
-    /// draft revision has an active job of that kind.
-    fn insert_job(
-        &mut self,
-        job: &NewJob,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+impl OperationRow {
+    /// The row with the fewest values: a publication that nobody owns.
+    pub(super) fn queued(id: OperationId, cluster: ClusterId, epoch: EpochId, at: DbTime) -> Self {
+        Self {
+            id,
+            kind: OperationKind::Publish,
+            state: "queued".to_owned(),
+            fence: None,
+            lease_until: None,
+            cluster,
+            machine: None,
+            plan: None,
+            draft: None,
+            claim: None,
+            classified: None,
+            last_event: 0,
+            result_release: None,
+            result_import_base: None,
+            error: None,
+            created_by: None,
+            epoch,
+            created_at: at,
+        }
+    }
 
-    /// Moves a job to `running` under `fence` until `lease_until`: a claim, an extension, or
-    /// an ingest job that follows its staging claim.
-    fn own_job(
-        &mut self,
-        id: OperationId,
-        guard: &Guard,
-        fence: &Fence,
-        lease_until: DbTime,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+    /// A commitment's. `Unique("operation_plan_key")`, `Unique("operation_scope_holder")` or
+    /// `Unique("operation_rollout_holder")` refuses it where the check before it was dropped.
+    pub fn committed(new: &Common, epoch: EpochId) -> Self {
+        Self {
+            kind: OperationKind::ApplyConfig,
+            state: OperationState::Committed.as_str().to_owned(),
+            fence: Some(new.fence.clone()),
+            lease_until: Some(new.lease_until),
+            machine: Some(new.machine),
+            plan: Some(new.plan),
+            ..Self::queued(new.id, new.cluster, epoch, new.created_at)
+        }
+    }
+}
 
-    /// Moves a job to its terminal state. Its terminal event is appended beside it.
-    fn finish_job(
-        &mut self,
-        id: OperationId,
-        guard: &Guard,
-        end: &JobEnd,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+/// What has one operation at most.
+#[derive(Clone, Copy)]
+pub enum OperationOf {
+    Plan(PlanId),
+    Claim(IngestionId),
+    /// The machine's that is in a holding state and not retired.
+    Scope(MachineId),
+    /// The cluster's that is in a holding state and not retired.
+    Rollout(ClusterId),
+    /// The publication that is queued or runs, at any revision of the draft.
+    Draft(DraftId),
+    /// The oldest publication that is queued or whose lease has lapsed. It is locked and looked at
+    /// again before it is claimed.
+    Queue,
+}
+
+/// Operations that have not ended.
+#[derive(Clone, Copy)]
+pub enum Unended {
+    /// Publications and ingestions.
+    Jobs,
+    /// The one ingestion that a draft revision may have.
+    Ingestion(DraftId, Revision),
+    /// Those of plans, unless their machine is retired.
+    OfPlans,
+}
+
+/// What a write changes of an operation; `None` stays as it is.
+#[derive(Default)]
+pub struct OperationChange {
+    pub state: Option<&'static str>,
+    pub fence: Option<Fence>,
+    pub lease_until: Option<DbTime>,
+    pub classified: Option<Option<(TimelineRevision, i64)>>,
+    pub result: Option<(Option<ReleaseId>, Option<ImportBaseRevisionId>)>,
+    pub error: Option<Option<Member>>,
+}
+
+impl OperationChange {
+    pub fn extend(until: DbTime) -> Self {
+        Self {
+            lease_until: Some(until),
+            ..Self::default()
+        }
+    }
+
+    /// A job runs: it is claimed, extended, or follows its staging claim.
+    pub fn own(fence: &Fence, until: DbTime) -> Self {
+        Self {
+            state: Some("running"),
+            fence: Some(fence.clone()),
+            ..Self::extend(until)
+        }
+    }
+
+    /// A job ends. Its last event is appended beside it.
+    pub fn finish(end: &JobEnd) -> Self {
+        let (state, result, error) = match end {
+            JobEnd::Published(release) => ("succeeded", (Some(*release), None), None),
+            JobEnd::Ingested(base) => ("succeeded", (None, Some(*base)), None),
+            JobEnd::Failed(why) => ("failed", (None, None), Some(why.to_member())),
+        };
+        Self {
+            state: Some(state),
+            result: Some(result),
+            error: Some(error),
+            ..Self::default()
+        }
+    }
+
+    /// A plan's operation moves to a state; a classification does not survive that.
+    pub fn to(state: OperationState) -> Self {
+        Self {
+            state: Some(state.as_str()),
+            classified: Some(None),
+            ..Self::default()
+        }
+    }
+
+    /// An unresolved operation is safe to retry.
+    pub fn classify(revision: TimelineRevision, fence: &Fence) -> Self {
+        Self {
+            classified: Some(Some((revision, fence.generation.0))),
+            ..Self::default()
+        }
+    }
+
+    pub fn take_over(fence: &Fence, until: DbTime) -> Self {
+        Self {
+            fence: Some(fence.clone()),
+            lease_until: Some(until),
+            ..Self::to(OperationState::Unresolved)
+        }
+    }
 }

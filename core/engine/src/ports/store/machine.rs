@@ -1,18 +1,19 @@
 //! Clusters, machines and their endpoints.
 
-use std::future::Future;
-
 use bronzeward_core::machine::{Endpoint, IdentityKey, TalosClusterId};
 use bronzeward_core::principal::Actor;
 use bronzeward_core::recovery::scope::ScopeState;
+use bronzeward_core::release::Applied;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::Platform;
-use bronzeward_words::id::{ActId, ClusterId, EpochId, MachineId, PrincipalId};
+use bronzeward_words::id::{
+    ActId, ClusterId, EpochId, MachineId, OperationId, PrincipalId, ReleaseId,
+};
 use bronzeward_words::name::MachineName;
 
-use super::{Page, Paged, StoreError};
-use crate::rows::MachineRow;
+use crate::ports::store::Reply;
+use crate::rows::{AppliedRow, MachineRow, MachineStateRow};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterRow {
@@ -27,7 +28,8 @@ pub struct ClusterRow {
     pub created_at: DbTime,
 }
 
-/// A cluster to be recorded.
+/// A cluster to be recorded. `Unique("cluster_talos_cluster_id_key")` where another one has its
+/// Talos cluster, also when that is set later.
 #[derive(Clone, Debug)]
 pub struct NewCluster {
     pub id: ClusterId,
@@ -39,7 +41,9 @@ pub struct NewCluster {
     pub epoch: EpochId,
 }
 
-/// A machine to be recorded with its empty state row.
+/// A machine to be recorded with its empty state row. `Unique("machine_smbios_uuid_key")` or
+/// `Unique("machine_talos_node_id_key")` where the key is recorded already, and
+/// `Unique("machine_name_key")` where the cluster has the name, also when that is set later.
 #[derive(Clone, Debug)]
 pub struct NewMachine {
     pub id: MachineId,
@@ -54,7 +58,7 @@ pub struct NewMachine {
     pub epoch: EpochId,
 }
 
-/// An endpoint's replacement, beside its timeline entry.
+/// An endpoint's replacement, beside its timeline entry. It sets the machine's endpoint.
 #[derive(Clone, Debug)]
 pub struct EndpointChange {
     pub machine: MachineId,
@@ -68,99 +72,76 @@ pub struct EndpointChange {
     pub at: DbTime,
 }
 
-pub trait InventoryReads {
-    fn cluster(
-        &mut self,
-        id: ClusterId,
-    ) -> impl Future<Output = Result<Option<ClusterRow>, StoreError>> + Send;
-
-    fn cluster_by_talos_id(
-        &mut self,
-        id: &TalosClusterId,
-    ) -> impl Future<Output = Result<Option<ClusterId>, StoreError>> + Send;
-
-    /// Whether a machine's configuration was imported into the cluster, or is being.
-    fn imported_into(
-        &mut self,
-        cluster: ClusterId,
-    ) -> impl Future<Output = Result<bool, StoreError>> + Send;
-
-    fn clusters(
-        &mut self,
-        page: &Page<ClusterId>,
-    ) -> impl Future<Output = Result<Paged<ClusterRow>, StoreError>> + Send;
-
-    fn machine(
-        &mut self,
-        id: MachineId,
-    ) -> impl Future<Output = Result<Option<MachineRow>, StoreError>> + Send;
-
-    /// Those of these that are recorded, in any order.
-    fn machines_of(
-        &mut self,
-        ids: &[MachineId],
-    ) -> impl Future<Output = Result<Vec<MachineRow>, StoreError>> + Send;
-
-    fn machine_by_key(
-        &mut self,
-        key: &IdentityKey,
-    ) -> impl Future<Output = Result<Option<MachineId>, StoreError>> + Send;
-
-    /// The machine of a cluster that has the name; one that is decommissioned does not count.
-    fn machine_by_name(
-        &mut self,
-        cluster: ClusterId,
-        name: &MachineName,
-    ) -> impl Future<Output = Result<Option<MachineId>, StoreError>> + Send;
-
-    /// Those of a cluster, and those of a name, where one is given.
-    fn machines(
-        &mut self,
-        cluster: Option<ClusterId>,
-        name: Option<&MachineName>,
-        page: &Page<MachineId>,
-    ) -> impl Future<Output = Result<Paged<MachineRow>, StoreError>> + Send;
-
-    /// Every machine's recovery scope state, by identifier.
-    fn scopes(
-        &mut self,
-    ) -> impl Future<Output = Result<Vec<(MachineId, ScopeState)>, StoreError>> + Send;
+impl NewCluster {
+    pub fn row(&self, at: DbTime) -> ClusterRow {
+        ClusterRow {
+            id: self.id,
+            name: self.name.clone(),
+            endpoint: self.endpoint.clone(),
+            contract: self.contract.clone(),
+            talos_cluster: self.talos_cluster.clone(),
+            created_by: self.by.principal,
+            created_at: at,
+        }
+    }
 }
 
-pub trait InventoryWrites {
-    /// `Unique("cluster_talos_cluster_id")` where the Talos cluster is recorded already.
-    fn insert_cluster(
-        &mut self,
-        cluster: &NewCluster,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+impl NewMachine {
+    pub fn row(&self, talos_cluster: TalosClusterId, at: DbTime) -> MachineRow {
+        MachineRow {
+            id: self.id,
+            cluster: self.cluster,
+            name: self.name.clone(),
+            talos_cluster,
+            key: self.key.clone(),
+            serial: self.serial.clone(),
+            platform: self.platform,
+            endpoint: self.endpoint,
+            frozen: false,
+            scope: self.scope,
+            timeline: TimelineRevision(0),
+            created_at: at,
+            state: MachineStateRow::default(),
+        }
+    }
+}
 
-    /// `Unique("cluster_talos_cluster_id")` where another record has that Talos cluster.
-    fn replace_talos_cluster(
-        &mut self,
-        cluster: ClusterId,
-        next: &TalosClusterId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+impl AppliedRow {
+    pub fn of(applied: &Applied, operation: OperationId) -> Self {
+        Self {
+            release: applied.release,
+            digest: *applied.digest.as_bytes(),
+            source: applied.source,
+            operation,
+            baseline: applied.baseline,
+        }
+    }
+}
 
-    /// `Unique("machine_smbios_uuid_key")` or `Unique("machine_talos_node_id_key")` where the key is
-    /// recorded already, `Unique("machine_name_key")` where the cluster has the name.
-    fn insert_machine(
-        &mut self,
-        machine: &NewMachine,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The release that machines should run; their states are held FOR UPDATE.
+pub struct Desired(pub ReleaseId);
 
-    /// Names a machine whose row is held FOR UPDATE. `Unique("machine_name_key")` where another one
-    /// of its cluster has the name.
-    fn name_machine(
-        &mut self,
-        machine: MachineId,
-        name: &MachineName,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+pub struct AllClusters;
 
-    /// Sets the endpoint of a machine whose row is held FOR UPDATE, and records the change.
-    fn change_endpoint(
-        &mut self,
-        change: &EndpointChange,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// What else a machine is known by.
+pub enum MachineBy {
+    Key(IdentityKey),
+    /// A machine that is decommissioned does not count.
+    Name(ClusterId, MachineName),
+}
+
+/// What a list of machines holds; every given member must match.
+pub struct MachineFilter {
+    pub cluster: Option<ClusterId>,
+    pub name: Option<MachineName>,
+}
+
+pub struct LastEndpointChange(pub MachineId);
+
+pub trait InventoryReads {
+    /// Whether a machine's configuration was imported into the cluster, or is being.
+    fn imported_into(&mut self, cluster: ClusterId) -> impl Reply<bool>;
+
+    /// Every machine's recovery scope state, by identifier.
+    fn scopes(&mut self) -> impl Reply<Vec<(MachineId, ScopeState)>>;
 }

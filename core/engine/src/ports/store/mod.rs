@@ -1,15 +1,14 @@
 //! The store port: PostgreSQL in production, a simulated database in the simulator.
 //!
-//! A transaction is a value that is committed, rolled back or dropped. Lock calls live in
-//! [`Locks`]; engine code reaches them through the typed levels of [`crate::tx`] only. Reads that
-//! a snapshot and a transaction share are the `…Reads` traits, writes are the `…Writes` traits,
-//! one pair per family. Nothing is decided behind this port: what a write may depend on comes in
-//! as a [`Guard`].
+//! Records are read and written by the verbs of `verbs.rs`; `records.rs` lists them. A question that
+//! is no record has a name, in the `…Reads` trait of its feature. Nothing is decided behind this
+//! port: what a write may depend on comes in as a [`Guard`].
 
 mod adoption;
 mod continuation;
 mod dependency;
 mod draft;
+mod drift;
 mod freeze;
 mod guard;
 mod head;
@@ -22,66 +21,44 @@ mod operation;
 mod page;
 mod plan;
 mod principal;
+mod records;
 mod recovery;
 mod release;
 mod request;
 mod standing;
 mod timeline;
 mod token;
-
-pub use crate::ports::store::adoption::{AdoptionReads, AdoptionWrites, NewAdoption};
-pub use crate::ports::store::continuation::{
-    ContinuationReads, ContinuationWrites, NewContinuation,
-};
-pub use crate::ports::store::dependency::{
-    AlertRow, AlertSubject, DependencyAlert, DependencyReads, DependencyRow, DependencySession,
-    DependencyWrites, MonitorStep, Patience, Sessions,
-};
-pub use crate::ports::store::draft::{DraftReads, DraftWrites, EntryKind, EntryOfDraft, NewDraft};
-pub use crate::ports::store::freeze::{FreezeWrites, Frozen};
-pub use crate::ports::store::head::{
-    AssignmentRevisionRow, Authorship, FragmentRevisionRow, ImportBaseRow, NewAssignment,
-    NewFragment, NewImportBase, NewProfile, ProfileRevisionRow, ReferenceRow, SourceReads,
-    SourceWrites,
-};
-pub use crate::ports::store::ingestion::{
-    ClaimEnd, ClaimFilter, ClaimReads, ClaimWrites, NewClaim,
-};
-pub use crate::ports::store::job::{JobEnd, JobReads, JobWrites, NewJob, NewWork, OperationFilter};
-pub use crate::ports::store::machine::{
-    ClusterRow, EndpointChange, InventoryReads, InventoryWrites, NewCluster, NewMachine,
-};
-pub use crate::ports::store::node_observation::{DriftRead, ObservationReads, ObservationWrites};
-pub use crate::ports::store::operation::{
-    AccountedRow, Marks, NewAccounting, OperationExtras, OperationReads, OperationWrites,
-};
-pub use crate::ports::store::plan::{
-    NewApprovalRevocation, NewCancellation, NewIdentityRevocation, OpenDrift, PlanFilter,
-    PlanReads, PlanRow, PlanWrites, PlannedMachine, PlannedRelease, ReleaseOrigins,
-};
-pub use crate::ports::store::principal::{ActFilter, ActRow, PrincipalReads, PrincipalWrites};
-pub use crate::ports::store::release::{
-    Dependency, LeftOut, NewHead, NewRelease, NewReleaseMachine, Outcome, ProvenanceRow,
-    ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleaseWrites, ReproductionRow,
-    Seed,
-};
-pub use crate::ports::store::request::{IdempotencyRecord, RequestReads, RequestWrites};
-pub use crate::ports::store::token::{ListedToken, TokenReads, TokenWrites};
-pub use guard::{Condition, Guard, Written};
-pub use locks::{LockMode, Locks, Select};
-pub use page::{Order, Page, Paged};
-pub use recovery::{
-    Decided, MarkRow, NewDecommission, NewScopeAccounting, NewScopeMark, NewScopeRelease, Reading,
-    RecoveryEntry, RecoveryExit, RecoveryReads, RecoveryWrites,
-};
-pub use standing::{DriftRecord, FreezeRecord, Seen, Standing, StandingReads};
-pub use timeline::{
-    ControllerRow, EntryRow, NewEntry, TimelinePage, TimelineReads, TimelineWrites,
-};
+mod verbs;
 
 use std::future::Future;
 
 use bronzeward_core::time::DbTime;
+
+pub use adoption::*;
+pub use continuation::*;
+pub use dependency::*;
+pub use draft::*;
+pub use drift::*;
+pub use freeze::*;
+pub use guard::*;
+pub use head::*;
+pub use ingestion::*;
+pub use job::*;
+pub use locks::*;
+pub use machine::*;
+pub use node_observation::*;
+pub use operation::*;
+pub use page::*;
+pub use plan::*;
+pub use principal::*;
+pub use records::*;
+pub use recovery::*;
+pub use release::*;
+pub use request::*;
+pub use standing::*;
+pub use timeline::*;
+pub use token::*;
+pub use verbs::*;
 
 /// How a statement or a commit failed. No text of the database is carried: it can
 /// quote values. The adapter logs the SQLSTATE.
@@ -113,14 +90,14 @@ pub trait Store: Send + Sync + 'static {
     type Snapshot: Snapshot;
 
     /// A read-committed transaction.
-    fn begin(&self) -> impl Future<Output = Result<Self::Tx, StoreError>> + Send;
+    fn begin(&self) -> impl Reply<Self::Tx>;
 
     /// A read-only REPEATABLE READ transaction: one state of the database.
-    fn snapshot(&self) -> impl Future<Output = Result<Self::Snapshot, StoreError>> + Send;
+    fn snapshot(&self) -> impl Reply<Self::Snapshot>;
 
     /// The database's time, for a caller that reads nothing else with it. A store with a
     /// shorter way than a snapshot takes that.
-    fn clock(&self) -> impl Future<Output = Result<DbTime, StoreError>> + Send {
+    fn clock(&self) -> impl Reply<DbTime> {
         async {
             let mut snapshot = self.snapshot().await?;
             let now = snapshot.clock().await;
@@ -130,30 +107,6 @@ pub trait Store: Send + Sync + 'static {
     }
 }
 
-/// Everything that can be read, in a transaction or a snapshot.
-pub trait StoreReads:
-    RequestReads
-    + PrincipalReads
-    + ClaimReads
-    + ContinuationReads
-    + SourceReads
-    + InventoryReads
-    + DependencyReads
-    + DraftReads
-    + JobReads
-    + PlanReads
-    + AdoptionReads
-    + ObservationReads
-    + OperationReads
-    + RecoveryReads
-    + ReleaseReads
-    + StandingReads
-    + TimelineReads
-    + TokenReads
-    + Send
-{
-}
-
 /// One state of the database, read only.
 pub trait Snapshot: StoreReads + Send + 'static {
     /// Ends it, so that the connection can be used again.
@@ -161,33 +114,10 @@ pub trait Snapshot: StoreReads + Send + 'static {
 }
 
 /// One open transaction. Dropping it open leaves nothing of it behind.
-pub trait StoreTx:
-    StoreReads
-    + Locks
-    + RequestWrites
-    + PrincipalWrites
-    + InventoryWrites
-    + ClaimWrites
-    + ContinuationWrites
-    + SourceWrites
-    + DependencyWrites
-    + DraftWrites
-    + JobWrites
-    + PlanWrites
-    + AdoptionWrites
-    + FreezeWrites
-    + ObservationWrites
-    + OperationWrites
-    + RecoveryWrites
-    + ReleaseWrites
-    + TimelineWrites
-    + TokenWrites
-    + Send
-    + 'static
-{
+pub trait StoreTx: StoreReads + StoreWrites + 'static {
     /// Sends COMMIT. Refused as a fault when a statement of this transaction failed,
     /// since the database would answer such a COMMIT with a silent ROLLBACK.
-    fn commit(self) -> impl Future<Output = Result<(), StoreError>> + Send;
+    fn commit(self) -> impl Reply<()>;
 
     /// Sends ROLLBACK, so that the connection can be used again.
     fn rollback(self) -> impl Future<Output = ()> + Send;

@@ -3,26 +3,28 @@
 //! A binding and an approval never change; a plan's state is the one mutable row. How a plan reads
 //! at a time is in core's `plan`.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::future::Future;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use bronzeward_core::plan::{AnyPlan, Approval, Binding};
+use bronzeward_core::plan::{
+    AnyPlan, Approval, Approved, Binding, Cancelled, Committed, Expired, Plan, Proposed, Revoked,
+    RevokedBy,
+};
 use bronzeward_core::principal::Signed;
 use bronzeward_core::principal::authority::Contained;
 use bronzeward_core::problem::Member;
 use bronzeward_core::release::RendererRecord;
-use bronzeward_core::revision::TimelineRevision;
+use bronzeward_core::revision::{Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
-use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
-    ActId, ApprovalId, AssignmentId, ClusterId, DraftId, ImportBaseRevisionId, MachineId, PlanId,
-    PrincipalId, ReleaseId,
+    ActId, ApprovalId, AssignmentId, ClusterId, DraftId, ImportBaseRevisionId, MachineId,
+    OperationId, PlanId, PrincipalId, ReleaseId,
 };
 
-pub use bronzeward_core::plan::ReleaseMachineFacts;
+use crate::ports::store::Reply;
+use crate::rows::PlanStateRow;
 
-use super::{Guard, Page, StoreError, Written};
-use bronzeward_words::id::HeadId;
+pub use bronzeward_core::plan::ReleaseMachineFacts;
 
 /// What planning reads of a release; releases are immutable, so no lock is taken.
 #[derive(Clone, Debug)]
@@ -76,74 +78,15 @@ pub struct PlanFilter {
     pub states: Vec<&'static str>,
 }
 
-/// The open drift record of a machine.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OpenDrift {
-    pub opened: TimelineRevision,
-    pub observed: ConfigDigest,
-}
-
 pub trait PlanReads {
-    /// A plan with its state, approval, cancellation and approver's revocation.
-    fn plan(
-        &mut self,
-        id: PlanId,
-    ) -> impl Future<Output = Result<Option<PlanRow>, StoreError>> + Send;
-
-    /// The machine a plan is for: immutable, so that it can be locked next.
-    fn plan_machine(
-        &mut self,
-        id: PlanId,
-    ) -> impl Future<Output = Result<Option<MachineId>, StoreError>> + Send;
-
-    /// At most `page.limit` plans after `page.after`.
-    fn plans(
-        &mut self,
-        filter: &PlanFilter,
-        page: &Page<PlanId>,
-    ) -> impl Future<Output = Result<Vec<PlanRow>, StoreError>> + Send;
-
-    /// The plans stored as approved that have not expired at `at`, by identifier: what a
-    /// controller looks through. How each reads is decided after.
-    fn approved_plans(
-        &mut self,
-        at: DbTime,
-    ) -> impl Future<Output = Result<Vec<PlanRow>, StoreError>> + Send;
-
-    fn approval(
-        &mut self,
-        id: ApprovalId,
-    ) -> impl Future<Output = Result<Option<Approval>, StoreError>> + Send;
-
     /// A release as planning needs it, with its record of `machine`.
     fn planned_release(
         &mut self,
         release: ReleaseId,
         machine: MachineId,
-    ) -> impl Future<Output = Result<Option<PlannedRelease>, StoreError>> + Send;
+    ) -> impl Reply<Option<PlannedRelease>>;
 
-    fn release_origins(
-        &mut self,
-        release: ReleaseId,
-    ) -> impl Future<Output = Result<Option<ReleaseOrigins>, StoreError>> + Send;
-
-    /// The responsible human of each service identity among `principals`.
-    fn responsible_humans(
-        &mut self,
-        principals: &BTreeSet<PrincipalId>,
-    ) -> impl Future<Output = Result<BTreeMap<PrincipalId, PrincipalId>, StoreError>> + Send;
-
-    /// A machine's assignment head, where it ever had one.
-    fn assignment_head_of(
-        &mut self,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Option<HeadId>, StoreError>> + Send;
-
-    /// Read under the machine's lock.
-    fn open_drift(
-        &mut self,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Option<OpenDrift>, StoreError>> + Send;
+    fn release_origins(&mut self, release: ReleaseId) -> impl Reply<Option<ReleaseOrigins>>;
 
     /// The plans an identity approved that are approved and unexpired at `at`, or
     /// committed to an operation that is not terminal, by machine.
@@ -151,21 +94,11 @@ pub trait PlanReads {
         &mut self,
         approver: PrincipalId,
         at: DbTime,
-    ) -> impl Future<Output = Result<BTreeMap<MachineId, Vec<PlanId>>, StoreError>> + Send;
+    ) -> impl Reply<BTreeMap<MachineId, Vec<PlanId>>>;
 }
 
-/// An identity's revocation as it is recorded.
-#[derive(Clone, Debug)]
-pub struct NewIdentityRevocation {
-    pub identity: PrincipalId,
-    pub by: Signed,
-    pub reason: String,
-    pub epoch: bronzeward_words::id::EpochId,
-    pub act: ActId,
-    pub at: DbTime,
-}
-
-/// An approval's revocation as it is recorded.
+/// An approval's revocation; the plan's state is saved beside it where it moves.
+/// `Unique("approval_revocation_pkey")` for a second one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewApprovalRevocation {
     pub approval: ApprovalId,
@@ -180,7 +113,8 @@ pub struct NewApprovalRevocation {
     pub at: DbTime,
 }
 
-/// A plan's cancellation as it is recorded.
+/// A plan's cancellation. By it a committed plan reads as cancelled; another's state is saved
+/// beside it. `Unique("plan_cancellation_pkey")` for a second one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewCancellation {
     pub plan: PlanId,
@@ -194,51 +128,98 @@ pub struct NewCancellation {
     pub at: DbTime,
 }
 
-pub trait PlanWrites {
-    /// The binding, its evidence, and its state `proposed` at revision 1. `import_base` is
-    /// the one the release was compiled from for the machine.
-    fn insert_plan(
-        &mut self,
-        binding: &Binding,
-        import_base: ImportBaseRevisionId,
-        evidence: &Member,
-        act: ActId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The machine that a plan is for. It never changes, so that it can be locked next.
+pub struct MachineOfPlan(pub PlanId);
 
-    /// `Unique("approval_plan_epoch_key")` for a second approval in one epoch.
-    fn insert_approval(
-        &mut self,
-        approval: &Approval,
-        machine: MachineId,
-        act: ActId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The plans stored as approved that have not expired at this time.
+pub struct ApprovedAt(pub DbTime);
 
-    /// Writes a plan's state as it now is, where the stored one satisfies `guard`. A
-    /// revoked or expired plan keeps the approval it had; a cancelled one loses it.
-    fn write_plan_state(
-        &mut self,
-        plan: &AnyPlan,
-        guard: &Guard,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+/// A plan as it was made; its state begins as `proposed` at revision 1.
+#[derive(Clone, Debug)]
+pub struct PlanRecord {
+    pub binding: Arc<Binding>,
+    /// The one that the release was compiled from for the machine.
+    pub import_base: ImportBaseRevisionId,
+    pub evidence: Member,
+    pub act: ActId,
+}
 
-    /// The revocation row alone: the plan's state is written beside it where it moves.
-    /// `Unique("approval_revocation_pkey")` for a second one.
-    fn insert_approval_revocation(
-        &mut self,
-        revocation: &NewApprovalRevocation,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// `Unique("approval_plan_epoch_key")` for a second approval of a plan in one epoch.
+#[derive(Clone, Debug)]
+pub struct ApprovalRecord {
+    pub approval: Approval,
+    pub machine: MachineId,
+    pub act: ActId,
+}
 
-    /// The cancellation row alone: from it a committed plan reads as cancelled, while
-    /// another's state is written beside it. `Unique("plan_cancellation_pkey")` for a second.
-    fn insert_cancellation(
-        &mut self,
-        cancellation: &NewCancellation,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// A plan's next state.
+pub struct PlanChange {
+    pub state: &'static str,
+    pub reason: Option<&'static str>,
+    /// A revoked or expired plan keeps the approval that it had; a cancelled one loses it.
+    pub approval: Option<Option<ApprovalId>>,
+    pub operation: Option<OperationId>,
+    pub revision: Revision,
+}
 
-    /// The revocation row, the principal revoked, and its unrevoked token with it. The
-    /// principal is held FOR UPDATE.
-    fn revoke_identity(
-        &mut self,
-        revocation: &NewIdentityRevocation,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+impl PlanChange {
+    pub fn to(plan: &AnyPlan) -> Self {
+        let named = Some(plan.approval().map(|approval| approval.id));
+        let (reason, approval, operation) = match plan {
+            AnyPlan::Revoked(plan) => (Some(plan.state().by.as_str()), None, None),
+            AnyPlan::Expired(_) => (None, None, None),
+            AnyPlan::Committed(plan) => (None, named, Some(plan.state().operation)),
+            AnyPlan::Proposed(_) | AnyPlan::Approved(_) | AnyPlan::Cancelled(_) => {
+                (None, named, None)
+            }
+        };
+        Self {
+            state: plan.state_name(),
+            reason,
+            approval,
+            operation,
+            revision: plan.revision(),
+        }
+    }
+}
+
+impl PlanRow {
+    /// From its rows; none for a combination that the schema does not have. `approval` is the one
+    /// that the state names, with the time at which its approver was revoked.
+    pub fn of(
+        record: PlanRecord,
+        state: &PlanStateRow,
+        approval: Option<(Approval, Option<DbTime>)>,
+        cancelled: bool,
+    ) -> Option<Self> {
+        let (binding, revision) = (record.binding, state.revision);
+        let (approval, revoked_at) = approval.unzip();
+        let plan = match (state.state.as_str(), approval) {
+            ("proposed", None) => AnyPlan::Proposed(Plan::from_row(binding, revision, Proposed)),
+            ("approved", Some(approval)) => {
+                AnyPlan::Approved(Plan::from_row(binding, revision, Approved { approval }))
+            }
+            ("committed", Some(approval)) => {
+                let committed = Committed {
+                    operation: state.operation?,
+                    approval,
+                    cancelled,
+                };
+                AnyPlan::Committed(Plan::from_row(binding, revision, committed))
+            }
+            ("revoked", _) => {
+                let by = RevokedBy::parse(state.reason.as_deref()?)?;
+                AnyPlan::Revoked(Plan::from_row(binding, revision, Revoked { by }))
+            }
+            ("cancelled", None) => AnyPlan::Cancelled(Plan::from_row(binding, revision, Cancelled)),
+            ("expired", _) => AnyPlan::Expired(Plan::from_row(binding, revision, Expired)),
+            _ => return None,
+        };
+        Some(Self {
+            plan,
+            approval: state.approval,
+            approver_revoked_at: revoked_at.flatten(),
+            evidence: record.evidence,
+        })
+    }
 }

@@ -1,96 +1,75 @@
-//! Principals and automation tokens, and acts as they are read.
+//! Principals and their revocation.
 
-use std::collections::BTreeSet;
-use std::future::Future;
-
-use bronzeward_core::principal::Principal;
-use bronzeward_core::principal::token::Token;
+use bronzeward_core::principal::{Principal, Signed, Subject};
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::{ActId, EpochId, PrincipalId, RequestId, TokenId};
-use bronzeward_words::{CallerKind, Role};
+use bronzeward_words::id::{ActId, PrincipalId};
 
-use super::{Page, Paged, StoreError};
+/// What a principal is known by.
+pub enum PrincipalBy {
+    Id(PrincipalId),
+    /// Issuer and subject.
+    Human(String, String),
+    Service(String),
+}
 
-/// An act as stored. `role` is none for an act of the operator's own tool.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ActRow {
-    pub id: ActId,
-    pub principal: PrincipalId,
-    pub kind: CallerKind,
-    pub role: Option<Role>,
-    pub action: String,
-    pub subjects: Vec<String>,
-    pub request: Option<RequestId>,
-    pub epoch: EpochId,
+impl PrincipalBy {
+    pub fn human(issuer: &str, subject: &str) -> Self {
+        Self::Human(issuer.to_owned(), subject.to_owned())
+    }
+}
+
+/// A human, inserted unless another request has; the caller reads the row after.
+pub struct NewHuman {
+    pub id: PrincipalId,
+    pub issuer: String,
+    pub subject: String,
+}
+
+impl NewHuman {
+    pub fn of(id: PrincipalId, issuer: &str, subject: &str) -> Self {
+        Self {
+            id,
+            issuer: issuer.to_owned(),
+            subject: subject.to_owned(),
+        }
+    }
+}
+
+/// `Unique("principal_name_key")` where a service identity has the name.
+pub struct NewServiceIdentity {
+    pub id: PrincipalId,
+    pub name: String,
+    pub responsible: PrincipalId,
+}
+
+impl NewServiceIdentity {
+    pub fn of(id: PrincipalId, name: &str, responsible: PrincipalId) -> Self {
+        Self {
+            id,
+            name: name.to_owned(),
+            responsible,
+        }
+    }
+}
+
+/// A service identity with the human who answers for it.
+pub fn responsible_human(of: &Principal) -> Option<(PrincipalId, PrincipalId)> {
+    match of.subject {
+        Subject::Service { responsible, .. } => Some((of.id, responsible)),
+        Subject::Human { .. } => None,
+    }
+}
+
+/// A human's name, written where it differs and the human is not revoked.
+pub struct DisplayName(pub String);
+
+/// An identity's revocation. It revokes the principal, held FOR UPDATE, and its token.
+#[derive(Clone, Debug)]
+pub struct NewIdentityRevocation {
+    pub identity: PrincipalId,
+    pub by: Signed,
+    pub reason: String,
+    pub epoch: bronzeward_words::id::EpochId,
+    pub act: ActId,
     pub at: DbTime,
-}
-
-/// What a list of acts holds; every given member must match.
-#[derive(Clone, Debug, Default)]
-pub struct ActFilter {
-    pub principal: Option<PrincipalId>,
-    pub action: Option<String>,
-    /// Acts of this time and later ones.
-    pub since: Option<DbTime>,
-}
-
-pub trait PrincipalReads {
-    fn principal(
-        &mut self,
-        id: PrincipalId,
-    ) -> impl Future<Output = Result<Option<Principal>, StoreError>> + Send;
-
-    /// Those of these principals that exist.
-    fn principals(
-        &mut self,
-        ids: &BTreeSet<PrincipalId>,
-    ) -> impl Future<Output = Result<Vec<Principal>, StoreError>> + Send;
-
-    fn human(
-        &mut self,
-        issuer: &str,
-        subject: &str,
-    ) -> impl Future<Output = Result<Option<Principal>, StoreError>> + Send;
-
-    fn service(
-        &mut self,
-        name: &str,
-    ) -> impl Future<Output = Result<Option<Principal>, StoreError>> + Send;
-
-    /// A token with its owner, in one query.
-    fn token(
-        &mut self,
-        id: TokenId,
-    ) -> impl Future<Output = Result<Option<(Token, Principal)>, StoreError>> + Send;
-
-    /// The database's time, for a read that compares a credential's.
-    fn clock(&mut self) -> impl Future<Output = Result<DbTime, StoreError>> + Send;
-
-    /// In recording order or its reverse; a page of the first ends before nothing that commits
-    /// later.
-    fn acts(
-        &mut self,
-        filter: &ActFilter,
-        page: &Page<ActId>,
-    ) -> impl Future<Output = Result<Paged<ActRow>, StoreError>> + Send;
-
-    /// The key cursors are sealed with.
-    fn cursor_key(&mut self) -> impl Future<Output = Result<[u8; 32], StoreError>> + Send;
-}
-
-pub trait PrincipalWrites {
-    /// Inserts a human unless another request has; the caller reads the row after.
-    fn ensure_human(
-        &mut self,
-        id: PrincipalId,
-        issuer: &str,
-        subject: &str,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// Writes a human's display name where it differs and the human is not revoked.
-    fn refresh_display(
-        &mut self,
-        id: PrincipalId,
-        display: &str,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
 }

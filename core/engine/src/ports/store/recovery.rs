@@ -4,7 +4,6 @@
 //! What a scope may become is in core's `recovery/scope.rs`.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::future::Future;
 
 use bronzeward_core::principal::Signed;
 use bronzeward_core::recovery::EntryRequest;
@@ -12,12 +11,9 @@ use bronzeward_core::recovery::scope::{Marked, Missing, ScopeState};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::generation::GenerationPath;
-use bronzeward_words::id::{
-    ActId, EpochId, IngestionId, MachineId, ObservationId, OperationId, ReleaseId,
-};
+use bronzeward_words::id::{ActId, EpochId, MachineId, ObservationId, ReleaseId};
 
-use super::StoreError;
-use crate::rows::ClaimRow;
+use crate::ports::store::Reply;
 
 /// Who decided something of a scope or of the installation, and when.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -28,14 +24,16 @@ pub struct Decided {
     pub at: DbTime,
 }
 
-/// A recovery entry as it is recorded; `decided.epoch` is the epoch that it minted.
+/// A recovery entry as it is recorded; `decided.epoch` is the epoch that it minted. It makes that
+/// epoch current and turns recovery mode on; the installation is held FOR UPDATE.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecoveryEntry {
     pub request: EntryRequest,
     pub decided: Decided,
 }
 
-/// The exit that ended an epoch's recovery mode.
+/// The exit that ended an epoch's recovery mode; the installation is held FOR UPDATE.
+/// `Unique("recovery_exit_pkey")` for a second one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecoveryExit {
     pub facts: BTreeMap<String, String>,
@@ -94,7 +92,8 @@ pub struct NewScopeRelease {
     pub decided: Decided,
 }
 
-/// A machine written off, beside its entry.
+/// A machine written off, beside its entry. Its operation keeps its state and holds nothing any
+/// more. `Unique("decommission_pkey")` for a second one.
 #[derive(Clone, Debug)]
 pub struct NewDecommission {
     pub machine: MachineId,
@@ -104,46 +103,13 @@ pub struct NewDecommission {
 }
 
 pub trait RecoveryReads {
-    /// The claims that have not ended, whatever their times, by identifier.
-    fn unended_claims(
-        &mut self,
-    ) -> impl Future<Output = Result<Vec<IngestionId>, StoreError>> + Send;
-
-    /// The publish operations that are queued or running and the ingest operations that run,
-    /// by identifier.
-    fn unended_jobs(&mut self)
-    -> impl Future<Output = Result<Vec<OperationId>, StoreError>> + Send;
-
-    /// The entry that minted this epoch; none for the installation's own.
-    fn recovery_entry(
-        &mut self,
-        epoch: EpochId,
-    ) -> impl Future<Output = Result<Option<RecoveryEntry>, StoreError>> + Send;
-
-    fn recovery_exit(
-        &mut self,
-        epoch: EpochId,
-    ) -> impl Future<Output = Result<Option<RecoveryExit>, StoreError>> + Send;
-
     /// The machine's recovery readings that began after this time: the first and the last of
     /// them, by their beginning.
     fn readings_after(
         &mut self,
         machine: MachineId,
         at: DbTime,
-    ) -> impl Future<Output = Result<Option<(Reading, Reading)>, StoreError>> + Send;
-
-    /// The revision of the machine's accounting in this epoch.
-    fn scope_accounted(
-        &mut self,
-        machine: MachineId,
-        epoch: EpochId,
-    ) -> impl Future<Output = Result<Option<TimelineRevision>, StoreError>> + Send;
-
-    fn latest_mark(
-        &mut self,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Option<MarkRow>, StoreError>> + Send;
+    ) -> impl Reply<Option<(Reading, Reading)>>;
 
     /// Whether the machine's timeline has, after this revision, a commitment or another entry
     /// that changed an operation's state.
@@ -151,66 +117,24 @@ pub trait RecoveryReads {
         &mut self,
         machine: MachineId,
         revision: TimelineRevision,
-    ) -> impl Future<Output = Result<bool, StoreError>> + Send;
+    ) -> impl Reply<bool>;
 
     /// Those of the paths that a committed reference row names.
     fn referenced_generations(
         &mut self,
         paths: &BTreeSet<GenerationPath>,
-    ) -> impl Future<Output = Result<BTreeSet<GenerationPath>, StoreError>> + Send;
-
-    /// The claims that exist of these, by identifier.
-    fn claim_rows(
-        &mut self,
-        claims: &BTreeSet<IngestionId>,
-    ) -> impl Future<Output = Result<Vec<ClaimRow>, StoreError>> + Send;
+    ) -> impl Reply<BTreeSet<GenerationPath>>;
 }
 
-pub trait RecoveryWrites {
-    /// Records the epoch with its restored backups, makes it current and turns recovery mode
-    /// on. `decided.epoch` is the new epoch; the installation is held FOR UPDATE.
-    fn enter_recovery(
-        &mut self,
-        entry: &EntryRequest,
-        decided: &Decided,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The entry that minted an epoch; the installation's first has none.
+pub struct EntryInto(pub EpochId);
 
-    /// Records the epoch's exit and turns recovery mode off; the installation is held FOR
-    /// UPDATE. `Unique("recovery_exit_pkey")` for a second exit of one epoch.
-    fn exit_recovery(
-        &mut self,
-        facts: &BTreeMap<String, String>,
-        decided: &Decided,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+pub struct ExitFrom(pub EpochId);
 
-    /// Moves a machine's scope, in this epoch, to a state.
-    fn set_scope(
-        &mut self,
-        machine: MachineId,
-        to: ScopeState,
-        epoch: EpochId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// The revision of a machine's accounting in an epoch.
+pub struct ScopeAccountingOf(pub MachineId, pub EpochId);
 
-    fn insert_scope_accounting(
-        &mut self,
-        accounting: &NewScopeAccounting,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+pub struct LastMark(pub MachineId);
 
-    fn insert_scope_mark(
-        &mut self,
-        mark: &NewScopeMark,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    fn insert_scope_release(
-        &mut self,
-        release: &NewScopeRelease,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// Records the decommission and lets the machine's operation go from both holding
-    /// indexes: it keeps its state and holds nothing. `Unique("decommission_pkey")` for a
-    /// second one.
-    fn insert_decommission(
-        &mut self,
-        decommission: &NewDecommission,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-}
+/// The state that a machine's scope moves to, in this epoch.
+pub struct ScopeIn(pub ScopeState, pub EpochId);

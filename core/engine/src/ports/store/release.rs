@@ -2,30 +2,24 @@
 //!
 //! A release is written once, by its publication's commit.
 
-use std::collections::BTreeSet;
-use std::future::Future;
-
 use bronzeward_core::dependency::Classification;
+use bronzeward_core::dependency::status::Status;
 use bronzeward_core::principal::Signed;
-use bronzeward_core::release::{BoundDraft, RendererRecord, StatusRow, TransitKey};
-use bronzeward_core::revision::{Etag, EtagToken, Revision};
+use bronzeward_core::release::{BoundDraft, RendererRecord, TransitKey};
+use bronzeward_core::revision::Revision;
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::reference::Version;
-use bronzeward_words::Encoding;
-use bronzeward_words::Layer;
-use bronzeward_words::Platform;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, DependencyId, DraftId, EpochId, FragmentRevisionId, HeadId,
-    ImportBaseRevisionId, MachineId, ObservationId, OperationId, ReleaseId,
+    ImportBaseRevisionId, MachineId, ObservationId, OperationId, ReleaseId, RevisionId,
 };
 use bronzeward_words::talos::{Contract, MachineType};
+use bronzeward_words::{Encoding, HeadKind, Platform};
 
-use super::{Guard, LockMode, Page, Paged, StoreError, Written};
 use crate::ports::provider::Ciphertext;
-use bronzeward_words::HeadKind;
-use bronzeward_words::id::RevisionId;
+use crate::ports::store::{DependencyRow, Reply};
 
 /// A version of a provider's object, told apart by its creation time as a status row spells
 /// it.
@@ -121,7 +115,7 @@ pub struct LeftOut {
     pub minor: Contract,
 }
 
-/// A release as it is written, whole.
+/// A release as it is written, whole. Its checks run at the commit, or at `check_release`.
 #[derive(Clone, Debug)]
 pub struct NewRelease {
     pub id: ReleaseId,
@@ -136,18 +130,6 @@ pub struct NewRelease {
     pub sources: Vec<ReleaseSourceRow>,
     pub machines: Vec<NewReleaseMachine>,
     pub left_out: Vec<LeftOut>,
-}
-
-/// A head that a publication introduces.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NewHead {
-    pub id: HeadId,
-    pub cluster: ClusterId,
-    pub kind: HeadKind,
-    pub subject: String,
-    pub layer: Option<Layer>,
-    pub revision: RevisionId,
-    pub etag: Etag,
 }
 
 /// A release without its machines' artifacts.
@@ -186,133 +168,88 @@ pub struct ReleaseMachineRow {
     pub observed: bool,
 }
 
+impl Seed {
+    /// The rows of versions that may have none yet, in the order in which every publication inserts
+    /// them.
+    pub fn rows(seeds: &[Self], at: DbTime) -> Vec<DependencyRow> {
+        let row = |seed: &Self| DependencyRow {
+            id: seed.id,
+            kv: seed.kv,
+            dependency: seed.dependency.clone(),
+            status: Status::first(&seed.classification, seed.classified_from, at),
+        };
+        let mut rows: Vec<_> = seeds.iter().map(row).collect();
+        rows.sort_by(|a, b| a.dependency.cmp(&b.dependency));
+        rows
+    }
+}
+
+impl NewRelease {
+    pub fn row(&self, at: DbTime) -> ReleaseRow {
+        ReleaseRow {
+            id: self.id,
+            cluster: self.cluster,
+            draft: self.bound.draft,
+            draft_revision: self.bound.revision,
+            operation: self.operation,
+            digest: self.digest.0,
+            renderer: self.renderer.clone(),
+            by: self.by,
+            at,
+        }
+    }
+}
+
+impl NewReleaseMachine {
+    pub fn row(&self, release: ReleaseId) -> ReleaseMachineRow {
+        ReleaseMachineRow {
+            release,
+            machine: self.machine,
+            import_base: self.import_base,
+            assignment: self.assignment,
+            machine_type: self.machine_type,
+            platform: self.platform,
+            configuration_digest: self.configuration_digest,
+            ciphertext: self.ciphertext.clone(),
+            key_name: self.key.name.clone(),
+            key_version: self.key.version,
+            review: self.review.clone().map_err(str::to_owned),
+            renderer: Some(self.renderer.clone()),
+            observation: self.observation,
+            observed: self.observed,
+        }
+    }
+
+    /// The version of the key that its artifact is encrypted under.
+    pub fn encryption(&self) -> Dependency {
+        Dependency {
+            object: self.key.name.clone(),
+            version: self.key.version,
+            created: self.key.created.to_string(),
+        }
+    }
+}
+
+/// The releases of one cluster, or all.
+pub struct ReleasesOf(pub Option<ClusterId>);
+
+/// A release's sources, by kind and subject.
+pub struct SourcesOf(pub ReleaseId);
+
+pub struct MachinesOf(pub ReleaseId);
+
+pub struct LeftOutOf(pub ReleaseId);
+
+/// In the order in which it was written.
+pub struct ProvenanceOf(pub ReleaseId, pub MachineId);
+
 pub trait ReleaseReads {
-    fn release(
-        &mut self,
-        id: ReleaseId,
-    ) -> impl Future<Output = Result<Option<ReleaseRow>, StoreError>> + Send;
-
-    /// Of one cluster, if it is given.
-    fn releases(
-        &mut self,
-        cluster: Option<ClusterId>,
-        page: &Page<ReleaseId>,
-    ) -> impl Future<Output = Result<Paged<ReleaseRow>, StoreError>> + Send;
-
-    /// By kind and subject.
-    fn release_sources(
-        &mut self,
-        release: ReleaseId,
-    ) -> impl Future<Output = Result<Vec<ReleaseSourceRow>, StoreError>> + Send;
-
-    /// By machine.
-    fn release_machines(
-        &mut self,
-        release: ReleaseId,
-    ) -> impl Future<Output = Result<Vec<ReleaseMachineRow>, StoreError>> + Send;
-
-    fn release_machine(
-        &mut self,
-        release: ReleaseId,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Option<ReleaseMachineRow>, StoreError>> + Send;
-
-    /// The machines that it leaves out, by machine.
-    fn left_out(
-        &mut self,
-        release: ReleaseId,
-    ) -> impl Future<Output = Result<Vec<LeftOut>, StoreError>> + Send;
-
-    /// In the order in which they were written.
-    fn provenance(
-        &mut self,
-        release: ReleaseId,
-        machine: MachineId,
-    ) -> impl Future<Output = Result<Vec<ProvenanceRow>, StoreError>> + Send;
-
-    /// The release of a draft revision: its natural key.
-    fn release_of(
-        &mut self,
-        bound: BoundDraft,
-    ) -> impl Future<Output = Result<Option<ReleaseRow>, StoreError>> + Send;
-
     /// The import base of each machine's Applied release.
     fn applied_bases(
         &mut self,
         cluster: ClusterId,
-    ) -> impl Future<Output = Result<Vec<(MachineId, ImportBaseRevisionId)>, StoreError>> + Send;
+    ) -> impl Reply<Vec<(MachineId, ImportBaseRevisionId)>>;
 
     /// The operation that holds each machine's scope, of a cluster's machines.
-    fn scope_holders(
-        &mut self,
-        cluster: ClusterId,
-    ) -> impl Future<Output = Result<Vec<(MachineId, OperationId)>, StoreError>> + Send;
-
-    /// The status rows of provider objects, every version and creation time, by identifier.
-    fn statuses(
-        &mut self,
-        objects: &BTreeSet<String>,
-    ) -> impl Future<Output = Result<Vec<StatusRow>, StoreError>> + Send;
-}
-
-pub trait ReleaseWrites {
-    /// Inserts each version that has no row yet, in the order of object, version and creation
-    /// time.
-    fn seed_statuses(
-        &mut self,
-        seeds: &[Seed],
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// `statuses` under a lock, to the transaction's end.
-    fn hold_statuses(
-        &mut self,
-        objects: &BTreeSet<String>,
-        mode: Option<LockMode>,
-    ) -> impl Future<Output = Result<Vec<StatusRow>, StoreError>> + Send;
-
-    /// The release, its machines, sources, provenance and dependencies. Their checks run at
-    /// the commit, or before it by [`Self::check_release`].
-    fn insert_release(
-        &mut self,
-        release: &NewRelease,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// Makes the checks now that would otherwise wait for the commit, which takes no time for
-    /// them then.
-    fn check_release(&mut self) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// `Unique("head_name_key")` where another publication introduced the name first.
-    fn insert_head(
-        &mut self,
-        head: &NewHead,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    /// Moves a head to a revision, or to none, one head revision on. `layer` is a fragment's
-    /// new one; a head without a revision keeps its last.
-    fn advance_head(
-        &mut self,
-        head: HeadId,
-        guard: &Guard,
-        revision: Option<RevisionId>,
-        layer: Option<Layer>,
-        token: EtagToken,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
-
-    /// Selects the release as Desired of machines whose states are held FOR UPDATE.
-    fn set_desired(
-        &mut self,
-        machines: &BTreeSet<MachineId>,
-        release: ReleaseId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
-
-    fn publish_draft(
-        &mut self,
-        draft: DraftId,
-        guard: &Guard,
-        release: ReleaseId,
-        token: EtagToken,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+    fn scope_holders(&mut self, cluster: ClusterId) -> impl Reply<Vec<(MachineId, OperationId)>>;
 }

@@ -7,8 +7,9 @@ use bronzeward_core::recovery::Installation;
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, OperationId, PrincipalId, RequestId};
+use bronzeward_words::{CallerKind, Role};
 
-use super::StoreError;
+use crate::ports::store::{Reply, StoreError};
 
 /// A committed request's stored answer. `body` is the JSON text that was sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,31 +28,66 @@ pub struct IdempotencyRecord {
     pub operation: Option<OperationId>,
 }
 
-pub trait RequestReads {
-    /// The installation's row, unlocked.
-    fn installation(&mut self) -> impl Future<Output = Result<Installation, StoreError>> + Send;
+/// A principal's idempotency key.
+pub struct RequestKey(pub PrincipalId, pub IdempotencyKey);
 
-    /// The record of a principal's key, if one was committed.
-    fn idempotency_record(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-    ) -> impl Future<Output = Result<Option<IdempotencyRecord>, StoreError>> + Send;
+/// A stored answer under its key.
+#[derive(Clone, Debug)]
+pub struct Idempotent {
+    pub principal: PrincipalId,
+    pub key: IdempotencyKey,
+    pub record: IdempotencyRecord,
+    pub at: DbTime,
 }
 
-pub trait RequestWrites {
-    fn insert_idempotency_record(
-        &mut self,
-        principal: PrincipalId,
-        key: &IdempotencyKey,
-        record: &IdempotencyRecord,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// An act as stored. `role` is none for an act of the operator's own tool.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ActRow {
+    pub id: ActId,
+    pub principal: PrincipalId,
+    pub kind: CallerKind,
+    pub role: Option<Role>,
+    pub action: String,
+    pub subjects: Vec<String>,
+    pub request: Option<RequestId>,
+    pub epoch: EpochId,
+    pub at: DbTime,
+}
 
-    /// Writes the act, at the time read after the act-order lock.
-    fn insert_act(
-        &mut self,
-        act: &ActEntry,
-        at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// What a list of acts holds; every given member must match. Acts come in recording order or its
+/// reverse; a page of the first ends before nothing that commits later.
+#[derive(Clone, Debug, Default)]
+pub struct ActFilter {
+    pub principal: Option<PrincipalId>,
+    pub action: Option<String>,
+    /// Acts of this time and later ones.
+    pub since: Option<DbTime>,
+}
+
+impl ActRow {
+    pub fn of(entry: &ActEntry, at: DbTime) -> Self {
+        Self {
+            id: entry.id,
+            principal: entry.actor.principal,
+            kind: entry.actor.kind,
+            // Only the operator's own tool acts without a request.
+            role: entry.request.map(|_| entry.actor.role),
+            action: entry.action.as_str().to_owned(),
+            subjects: entry.subjects.clone(),
+            request: entry.request,
+            epoch: entry.epoch,
+            at,
+        }
+    }
+}
+
+pub trait RequestReads {
+    /// The installation's row, unlocked.
+    fn installation(&mut self) -> impl Reply<Installation>;
+
+    /// The database's time now. A transaction that records no act reads it after its last lock.
+    fn clock(&mut self) -> impl Reply<DbTime>;
+
+    /// The key cursors are sealed with.
+    fn cursor_key(&mut self) -> impl Future<Output = Result<[u8; 32], StoreError>> + Send;
 }

@@ -5,7 +5,6 @@
 //! compares them, and none is served.
 
 use std::collections::BTreeMap;
-use std::future::Future;
 
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::principal::Signed;
@@ -14,7 +13,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ActId, MachineId, ObservationId, OperationId, ReleaseId};
 
-use super::StoreError;
+use crate::ports::store::Reply;
 
 /// What stands beside one machine's row.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -59,8 +58,5 @@ pub struct DriftRecord {
 
 pub trait StandingReads {
     /// One entry per machine that has any of it.
-    fn standings(
-        &mut self,
-        machines: &[MachineId],
-    ) -> impl Future<Output = Result<BTreeMap<MachineId, Standing>, StoreError>> + Send;
+    fn standings(&mut self, machines: &[MachineId]) -> impl Reply<BTreeMap<MachineId, Standing>>;
 }

@@ -1,7 +1,5 @@
 //! Timeline entries of machines, and events of publish and ingest operations.
 
-use std::future::Future;
-
 use bronzeward_core::fence::Owner;
 use bronzeward_core::principal::{By, Controller, Signed};
 use bronzeward_core::problem::Member;
@@ -11,7 +9,7 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::EventKind;
 use bronzeward_words::id::{ActId, EpochId, MachineId, OperationId, PlanId};
 
-use super::{Page, StoreError};
+use crate::ports::store::{Page, Reply};
 
 /// An entry to be appended. At least one of `actor` and `controller` is given.
 #[derive(Clone, Debug)]
@@ -116,22 +114,7 @@ pub trait TimelineReads {
         &mut self,
         machine: MachineId,
         page: &Page<TimelineRevision>,
-    ) -> impl Future<Output = Result<TimelinePage, StoreError>> + Send;
-
-    /// The latest refusal of a plan, from its machine's timeline.
-    fn last_refusal(
-        &mut self,
-        machine: MachineId,
-        plan: PlanId,
-    ) -> impl Future<Output = Result<Option<EntryRow>, StoreError>> + Send;
-
-    /// An operation's entries: its own events, or, for a plan's operation, those entries of
-    /// its machine that name it.
-    fn operation_events(
-        &mut self,
-        operation: OperationId,
-        page: &Page<i64>,
-    ) -> impl Future<Output = Result<super::Paged<EntryRow>, StoreError>> + Send;
+    ) -> impl Reply<TimelinePage>;
 }
 
 pub trait TimelineWrites {
@@ -141,13 +124,15 @@ pub trait TimelineWrites {
         &mut self,
         machine: MachineId,
         entry: &NewEntry,
-    ) -> impl Future<Output = Result<TimelineRevision, StoreError>> + Send;
+    ) -> impl Reply<TimelineRevision>;
 
     /// Appends at the operation's next event number. The operation row is held FOR UPDATE
     /// or was inserted by this transaction.
-    fn append_event(
-        &mut self,
-        operation: OperationId,
-        entry: &NewEntry,
-    ) -> impl Future<Output = Result<i64, StoreError>> + Send;
+    fn append_event(&mut self, operation: OperationId, entry: &NewEntry) -> impl Reply<i64>;
 }
+
+/// The latest refusal of a plan, from its machine's timeline.
+pub struct LastRefusal(pub MachineId, pub PlanId);
+
+/// An operation's own events or, for a plan's, the entries of its machine that name it.
+pub struct EventsOf(pub OperationId);

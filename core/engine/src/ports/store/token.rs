@@ -1,15 +1,14 @@
 //! Service identities and their tokens, for the operator's own tool.
 //!
-//! Of a token's secret only the digest is stored.
+//! Of a token's secret only the digest is stored. An identity has one unrevoked token at most:
+//! `Unique("automation_token_unrevoked")`.
 
-use std::future::Future;
-
-use bronzeward_core::principal::Roles;
 use bronzeward_core::principal::token::Token;
+use bronzeward_core::principal::{Principal, Roles, Subject};
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{EpochId, PrincipalId, TokenId};
 
-use super::{StoreError, Written};
+use crate::ports::store::Reply;
 
 /// A service identity's token as the tool lists it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,36 +26,33 @@ pub struct ListedToken {
 }
 
 pub trait TokenReads {
-    /// Every token ever issued, by identity's name, newest first within one.
-    fn tokens(&mut self) -> impl Future<Output = Result<Vec<ListedToken>, StoreError>> + Send;
-
     /// The roles of the identity's latest token, revoked or not.
-    fn latest_roles(
-        &mut self,
-        identity: PrincipalId,
-    ) -> impl Future<Output = Result<Option<Roles>, StoreError>> + Send;
+    fn latest_roles(&mut self, identity: PrincipalId) -> impl Reply<Option<Roles>>;
 }
 
-pub trait TokenWrites {
-    /// `Unique("principal_name_key")` where a service identity has the name.
-    fn insert_service(
-        &mut self,
-        id: PrincipalId,
-        name: &str,
-        responsible: PrincipalId,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// Every token ever issued, by its identity's name, the newest first within one.
+pub struct AllTokens;
 
-    /// `Unique("automation_token_unrevoked")` where the identity has an unrevoked token.
-    fn insert_token(
-        &mut self,
-        token: &Token,
-        issued_at: DbTime,
-    ) -> impl Future<Output = Result<(), StoreError>> + Send;
+/// A token's revocation; it is stale for one that is revoked already.
+pub struct RevokedAt(pub DbTime);
 
-    /// Revokes an unrevoked token.
-    fn revoke_token(
-        &mut self,
-        id: TokenId,
-        at: DbTime,
-    ) -> impl Future<Output = Result<Written, StoreError>> + Send;
+impl ListedToken {
+    /// None where the owner is no service identity.
+    pub fn of(token: Token, issued_at: DbTime, owner: Principal) -> Option<Self> {
+        let Subject::Service { name, responsible } = owner.subject else {
+            return None;
+        };
+        Some(Self {
+            id: token.id,
+            identity: token.owner,
+            name,
+            responsible,
+            roles: token.roles,
+            epoch: token.epoch,
+            issued_at,
+            expires_at: token.expires_at,
+            revoked_at: token.revoked_at,
+            identity_revoked: owner.revoked_at.is_some(),
+        })
+    }
 }

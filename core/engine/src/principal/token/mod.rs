@@ -16,7 +16,9 @@ use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{CallerKind, Role};
 
 use crate::ports::store::{
-    ListedToken, LockMode, Snapshot, Store, StoreTx, TokenReads, TokenWrites, Written,
+    AllTokens, Find, Guard, Insert, InsertWith, ListedToken, LockMode, NewHuman,
+    NewServiceIdentity, PrincipalBy, RevokedAt, Save, Snapshot, Store, StoreTx, TokenReads,
+    Written,
 };
 use crate::principal::authenticate::Access;
 use crate::rows::PrincipalRow;
@@ -150,11 +152,11 @@ impl<W: World> Tokens<'_, W> {
             };
             let expires_at = issue(&rules, &facts).map_err(Refusal::from)?;
             let rows = acts.rows();
-            rows.insert_service(identity, &new.name, responsible)
+            rows.insert(&NewServiceIdentity::of(identity, &new.name, responsible))
                 .await?;
             let epoch = installation.epoch;
             let token = token(&text, identity, &new.roles, expires_at, epoch);
-            rows.insert_token(&token, at).await?;
+            rows.insert_with(&token, &at).await?;
             let act = ActDraft::new(created, Action::SERVICE_IDENTITY_CREATED).on(identity);
             record(&mut acts, act, operator, epoch).await?;
             let act = ActDraft::new(issued, Action::TOKEN_ISSUED)
@@ -209,11 +211,11 @@ impl<W: World> Tokens<'_, W> {
             let expires_at = issue(&rules, &facts).map_err(Refusal::from)?;
             // The one read under the principal's lock: a rotation replaces no other.
             if let Some(seen) = row.token {
-                let _ = acts.rows().revoke_token(seen, at).await?;
+                let _ = acts.rows().save(seen, &Guard::new(), RevokedAt(at)).await?;
             }
             let epoch = installation.epoch;
             let token = token(&text, identity, &kept, expires_at, epoch);
-            acts.rows().insert_token(&token, at).await?;
+            acts.rows().insert_with(&token, &at).await?;
             let act = ActDraft::new(act, Action::TOKEN_ROTATED)
                 .on(identity)
                 .on(text.id());
@@ -250,7 +252,7 @@ impl<W: World> Tokens<'_, W> {
             }
             let seen = row.token.ok_or(Refusal::NoToken)?;
             let (mut acts, at) = tx.open().lock_acts(&rules).await?;
-            if acts.rows().revoke_token(seen, at).await? == Written::Stale {
+            if acts.rows().save(seen, &Guard::new(), RevokedAt(at)).await? == Written::Stale {
                 return Err(Refusal::NoToken.into());
             }
             let identity = row.principal.id;
@@ -269,7 +271,7 @@ impl<W: World> Tokens<'_, W> {
     pub async fn list(&self) -> Result<Vec<ListedToken>, Refusal> {
         let snapshot = self.db.store().snapshot().await;
         let mut snapshot = snapshot.map_err(|_| Refusal::Unavailable)?;
-        let tokens = snapshot.tokens().await;
+        let tokens = snapshot.find(&AllTokens).await;
         snapshot.close().await;
         tokens.map_err(|_| Refusal::Unavailable)
     }
@@ -353,8 +355,10 @@ async fn human<T: StoreTx>(
     match named {
         Human::Identity(id) => Ok(*id),
         Human::Subject { issuer, subject } => {
-            tx.peek().ensure_human(minted, issuer, subject).await?;
-            let row = tx.peek().human(issuer, subject).await?;
+            tx.peek()
+                .insert(&NewHuman::of(minted, issuer, subject))
+                .await?;
+            let row = tx.peek().read(PrincipalBy::human(issuer, subject)).await?;
             Ok(row.ok_or(Refusal::UnknownHuman)?.id)
         }
     }
@@ -383,8 +387,12 @@ async fn locked<T: StoreTx, R: Rules>(
     operator: PrincipalId,
 ) -> Result<Locked<T>, Abort<Refusal>> {
     let found = match service {
-        Service::Identity(id) => tx.peek().principal(*id).await?,
-        Service::Name(name) => tx.peek().service(name).await?,
+        Service::Identity(id) => tx.peek().read(PrincipalBy::Id(*id)).await?,
+        Service::Name(name) => {
+            tx.peek()
+                .read(PrincipalBy::Service(name.to_owned()))
+                .await?
+        }
     };
     let Some(Principal {
         id,
@@ -426,7 +434,7 @@ async fn record<T: StoreTx>(
         kind: CallerKind::Human,
     };
     let entry = act.by(actor, None, None, epoch);
-    acts.rows().insert_act(&entry, at).await?;
+    acts.rows().insert_with(&entry, &at).await?;
     Ok(())
 }
 

@@ -27,8 +27,9 @@ use bronzeward_words::talos::Contract;
 use super::job::Owned;
 use super::{Stop, refusal};
 use crate::ports::store::{
-    ClusterRow, DraftReads, EntryKind, EntryOfDraft, InventoryReads, LeftOut, NewHead, Page,
-    ReleaseReads, ReleaseSourceRow, Snapshot as _, SourceReads, Store, StoreError,
+    ClusterRow, EntriesOf, EntryKind, EntryOfDraft, Find, LeftOut, List, MachineFilter, NewHead,
+    Page, Read, ReferenceFilter, ReleaseReads, ReleaseSourceRow, Snapshot as _, Store, StoreError,
+    VersionsOf,
 };
 use crate::rows::{DraftStateRow, MachineRow};
 use crate::world::{Db, RawSnapshot, World};
@@ -106,13 +107,13 @@ async fn read<W: World>(
     owned: &Owned,
 ) -> Result<Snapshot, Stop> {
     let rules = db.rules();
-    let draft = reads.draft(owned.bound.draft).await?.ok_or_else(fault)?;
+    let draft = reads.read(owned.bound.draft).await?.ok_or_else(fault)?;
     if draft.state != DraftStateRow::Open || draft.etag.revision != owned.bound.revision {
         return Err(refusal::draft_moved(draft.id).into());
     }
-    let cluster = reads.cluster(draft.cluster).await?.ok_or_else(fault)?;
+    let cluster = reads.read(draft.cluster).await?.ok_or_else(fault)?;
     let contract = Contract::parse(&cluster.contract).ok_or_else(fault)?;
-    let entries = reads.draft_entries(draft.id).await?;
+    let entries = reads.find(&EntriesOf(draft.id)).await?;
     if !rules.holds(
         Rule::DraftChanges,
         entries.iter().any(EntryOfDraft::proposes),
@@ -221,7 +222,7 @@ async fn finish<W: World>(
                 continue;
             }
             texts.insert(source, text::<W>(reads, source, &sources).await?);
-            for row in reads.references(source).await? {
+            for row in reads.find(&ReferenceFilter::Of(source)).await? {
                 let version = Version {
                     name: row.name,
                     version: row.declaration.version,
@@ -235,7 +236,7 @@ async fn finish<W: World>(
         }
     }
     let objects = generations.values().map(ToString::to_string).collect();
-    let statuses = reads.statuses(&objects).await?;
+    let statuses = reads.find(&VersionsOf(objects)).await?;
     Ok(Snapshot {
         cluster,
         contract,
@@ -278,7 +279,7 @@ async fn text<W: World>(
 ) -> Result<Text, Stop> {
     let (document, declarations) = match source {
         RevisionId::ImportBase(id) => {
-            let row = reads.import_base(id).await?.ok_or_else(fault)?;
+            let row = reads.read(id).await?.ok_or_else(fault)?;
             (row.document, row.declarations)
         }
         RevisionId::Fragment(id) => {
@@ -301,7 +302,15 @@ async fn machines_of<W: World>(
     let mut rows = Vec::new();
     let mut page = Page::first(500);
     loop {
-        let next = reads.machines(Some(cluster.id), None, &page).await?;
+        let next = reads
+            .list(
+                &MachineFilter {
+                    cluster: Some(cluster.id),
+                    name: None,
+                },
+                &page,
+            )
+            .await?;
         page.after = next.items.last().map(|machine| machine.id);
         rows.extend(next.items);
         if !next.more {

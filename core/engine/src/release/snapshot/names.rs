@@ -12,8 +12,8 @@ use bronzeward_words::name::Name;
 
 use super::{Change, Covered, CoveredMachine, Stop, fault, first};
 use crate::ports::store::{
-    AssignmentRevisionRow, ClusterRow, EntryKind, EntryOfDraft, FragmentRevisionRow, NewHead,
-    ProfileRevisionRow, ReleaseSourceRow, SourceReads, StoreError,
+    AssignmentRevisionRow, ClusterRow, EntryKind, EntryOfDraft, Find, FragmentRevisionRow,
+    HeadsNamed, NewHead, ProfileRevisionRow, ReleaseSourceRow, StoreError, StoreReads,
 };
 use crate::rows::{HeadRow, MachineRow};
 use crate::world::{Db, World};
@@ -61,7 +61,7 @@ fn assignment(revision: RevisionId) -> Option<AssignmentRevisionId> {
 impl Sources {
     /// Reads downwards: the machines' assignments, the profiles they name, the fragments
     /// both name, and whatever the draft proposes of each.
-    pub async fn read<R: SourceReads>(
+    pub async fn read<R: StoreReads>(
         reads: &mut R,
         cluster: &ClusterRow,
         entries: &[EntryOfDraft],
@@ -81,7 +81,7 @@ impl Sources {
         let ids = machines
             .iter()
             .filter_map(|machine| sources.standing_assignment(machine.id));
-        for row in reads.assignment_revisions(&ids.collect()).await? {
+        for row in reads.find(&ids.collect::<BTreeSet<_>>()).await? {
             sources.assignments.insert(row.id, row);
         }
 
@@ -100,14 +100,14 @@ impl Sources {
                 .standing(EntryKind::Profile, name, profile)
                 .revision()
         });
-        for row in reads.profile_revisions(&ids.collect()).await? {
+        for row in reads.find(&ids.collect::<BTreeSet<_>>()).await? {
             sources.profiles.insert(row.id, row);
         }
 
         let pins = sources.profiles.values();
         let pins: BTreeSet<FragmentRevisionId> =
             pins.flat_map(|row| row.content.fragments.clone()).collect();
-        for row in reads.fragment_revisions(&pins).await? {
+        for row in reads.find(&pins).await? {
             // A pin of another cluster's fragment is no pin of this one's.
             if row.cluster == cluster.id {
                 selected.insert(row.name.to_string());
@@ -125,7 +125,7 @@ impl Sources {
                     .revision()
             })
             .filter(|id| !sources.fragments.contains_key(id));
-        for row in reads.fragment_revisions(&ids.collect()).await? {
+        for row in reads.find(&ids.collect::<BTreeSet<_>>()).await? {
             sources.fragments.insert(row.id, row);
         }
         Ok(sources)
@@ -148,14 +148,14 @@ impl Sources {
             .retain(|_, row| named.contains(row.name.as_str()));
     }
 
-    async fn read_heads<R: SourceReads>(
+    async fn read_heads<R: StoreReads>(
         &mut self,
         reads: &mut R,
         cluster: &ClusterRow,
         kind: HeadKind,
         subjects: BTreeSet<String>,
     ) -> Result<(), StoreError> {
-        for row in reads.heads_of(cluster.id, kind, &subjects).await? {
+        for row in reads.find(&HeadsNamed(cluster.id, kind, subjects)).await? {
             self.heads.insert((kind, row.subject.clone()), row);
         }
         Ok(())

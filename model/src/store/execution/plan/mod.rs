@@ -1,97 +1,156 @@
-//! Plans, approvals, and the revocation of identities.
+//! Plans and approvals as they are read.
 //!
 //! A plan's row is its binding and never changes; its state is a row beside it.
 
-mod rows;
 mod write;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use bronzeward_core::plan::{Approval, Binding};
+use bronzeward_core::plan::{Approval, ReleaseMachineFacts};
+use bronzeward_core::principal::Principal;
 use bronzeward_core::principal::authority::Contained;
-use bronzeward_core::problem::Member;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    OpenDrift, Page, PlanFilter, PlanReads, PlanRow, PlannedRelease, ReleaseOrigins,
+    ApprovalRecord, ApprovedAt, Find, List, MachineOfPlan, NewCancellation, Page, Paged,
+    PlanFilter, PlanReads, PlanRecord, PlanRow, PlannedMachine, PlannedRelease, Read,
+    ReleaseOrigins, StoreError,
 };
 use bronzeward_engine::rows::PlanStateRow;
-use bronzeward_words::id::HeadId;
-use bronzeward_words::id::RevisionId;
+use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
-    ActId, ApprovalId, ImportBaseRevisionId, MachineId, PlanId, PrincipalId, ReleaseId,
+    ApprovalId, HeadId, MachineId, PlanId, PrincipalId, ReleaseId, RevisionId,
 };
 
-use super::statement::kept;
-use super::{Out, authored};
-use crate::change::watched;
-use crate::pg::Row;
 use crate::pg::session::Session;
-use crate::store::execution::operation::open_record;
-use crate::store::page::begin;
-use rows::found;
+use crate::pg::{Eye, Tables};
+use crate::store::authoring::{author, entries};
+use crate::store::execution::release::{machines, sources};
+use crate::store::kept::{Out, read_by};
+use crate::store::page::{begin, paged};
 
-/// A plan as it was made.
-#[derive(Clone, Debug)]
-pub struct PlanRecord {
-    pub binding: Arc<Binding>,
-    pub import_base: ImportBaseRevisionId,
-    pub evidence: Member,
-    pub act: ActId,
+read_by!(ApprovalId => Approval, "read approval", |of: ApprovalRecord| of.approval);
+
+/// A plan with its state, as the first statement of its reading finds them.
+type Found = (Arc<PlanRecord>, Arc<PlanStateRow>);
+
+fn found(tables: &Tables, eye: Eye, of: &PlanId) -> Option<Found> {
+    let plan = tables.execution.plans.arc(eye, of)?;
+    let state = tables.execution.plan_states.arc(eye, of)?;
+    Some((plan, state))
 }
 
-#[derive(Clone, Debug)]
-pub struct ApprovalRecord {
-    pub approval: Approval,
-    pub machine: MachineId,
-    pub act: ActId,
+impl Session {
+    /// Each plan with its cancellation and its approval, in the order given: two statements
+    /// after the one that found them.
+    async fn plan_rows(&mut self, records: Vec<Found>) -> Out<Vec<PlanRow>> {
+        let cancelled = |row: &NewCancellation| Some(row.plan);
+        let cancelled = self.select("read cancellations", cancelled).await?;
+        self.statement("read approvals").await?;
+        let rows = records.into_iter().map(|(record, state)| {
+            let approval = state.approval.and_then(|id| {
+                let approval = self.version::<_, ApprovalRecord>(&id)?.approval.clone();
+                let approver = self.version::<_, Principal>(&approval.approver.principal)?;
+                Some((approval, approver.revoked_at))
+            });
+            let record = Arc::unwrap_or_clone(record);
+            PlanRow::of(record, &state, approval, cancelled.contains(&state.plan))
+        });
+        rows.collect::<Option<_>>().ok_or(StoreError::Fault)
+    }
+
+    async fn planned_machine(
+        &mut self,
+        of: ReleaseId,
+        machine: MachineId,
+    ) -> Out<Option<PlannedMachine>> {
+        let row = self
+            .query("read release's machine", |tables, eye| {
+                let of = tables.execution.release_machines.arc(eye, &(of, machine))?;
+                let base = tables
+                    .authoring
+                    .import_bases
+                    .get(eye, &of.new.import_base)?;
+                Some((of, ConfigDigest::from_bytes(base.configuration_digest)))
+            })
+            .await?;
+        let Some((of, import_base_digest)) = row else {
+            return Ok(None);
+        };
+        // The key version's creation time is in the machine's encryption dependency.
+        self.statement("read encryption dependency").await?;
+        let new = &of.new;
+        let (head, revision) = new.assignment.unzip();
+        Ok(Some(PlannedMachine {
+            facts: ReleaseMachineFacts {
+                artifact_digest: new.configuration_digest,
+                machine_type: new.machine_type,
+                key: new.key.clone(),
+                assignment: revision.flatten(),
+                import_base: new.import_base,
+                import_base_digest,
+            },
+            assignment_head: match head {
+                Some(HeadId::Assignment(head)) => Some(head),
+                None => None,
+                Some(_) => return Err(StoreError::Fault),
+            },
+            platform: new.platform.as_str().to_owned(),
+            validation: "passed".to_owned(),
+            validated_at: new.validated_at,
+            review: new.review.clone().ok(),
+        }))
+    }
+
+    /// Who wrote each of a release's revisions: one statement a kind.
+    async fn authors_of(
+        &mut self,
+        revisions: &BTreeSet<RevisionId>,
+    ) -> Out<Vec<(RevisionId, PrincipalId)>> {
+        let mut found = Vec::new();
+        let kinds: [fn(RevisionId) -> bool; 4] = [
+            |of| matches!(of, RevisionId::Fragment(_)),
+            |of| matches!(of, RevisionId::Profile(_)),
+            |of| matches!(of, RevisionId::Assignment(_)),
+            |of| matches!(of, RevisionId::ImportBase(_)),
+        ];
+        for is in kinds {
+            self.query("read authors", |tables, eye| {
+                let of_kind = revisions.iter().copied().filter(|of| is(*of));
+                let authors = of_kind.filter_map(|of| Some((of, author(tables, eye, of)?)));
+                found.extend(authors);
+            })
+            .await?;
+        }
+        // By the text of the revision, as a map of texts has them.
+        found.sort_by_key(|(revision, _)| revision.to_string());
+        Ok(found)
+    }
 }
 
-/// That an approval is revoked.
-#[derive(Clone, Copy, Debug)]
-pub struct ApprovalRevocation {
-    pub at: DbTime,
-}
-
-/// That a plan is cancelled.
-#[derive(Clone, Copy, Debug)]
-pub struct Cancellation {
-    pub at: DbTime,
-}
-
-impl Row<ApprovalId> for ApprovalRevocation {}
-impl Row<PlanId> for Cancellation {}
-watched!(PlanRecord, PlanId, Plan);
-watched!(PlanStateRow, PlanId, PlanState);
-watched!(ApprovalRecord, ApprovalId, Approval);
-
-kept!(
-    PlanRecord, PlanId => execution.plans;
-    PlanStateRow, PlanId => execution.plan_states;
-    ApprovalRecord, ApprovalId => execution.approvals;
-    ApprovalRevocation, ApprovalId => execution.approval_revocations;
-    Cancellation, PlanId => execution.cancellations;
-);
-
-impl PlanReads for Session {
-    async fn plan(&mut self, of: PlanId) -> Out<Option<PlanRow>> {
+impl Read<PlanId, PlanRow> for Session {
+    async fn read(&mut self, of: PlanId) -> Out<Option<PlanRow>> {
         let found = self
-            .read("read plan", |tables, eye| found(tables, eye, &of))
+            .query("read plan", |tables, eye| found(tables, eye, &of))
             .await?;
         Ok(self.plan_rows(found.into_iter().collect()).await?.pop())
     }
+}
 
-    async fn plan_machine(&mut self, of: PlanId) -> Out<Option<MachineId>> {
-        self.read("read plan's machine", |tables, eye| {
+impl Read<MachineOfPlan, MachineId> for Session {
+    async fn read(&mut self, MachineOfPlan(of): MachineOfPlan) -> Out<Option<MachineId>> {
+        self.query("read plan's machine", |tables, eye| {
             let plan = tables.execution.plans.get(eye, &of);
             plan.map(|plan| plan.binding.machine)
         })
         .await
     }
+}
 
-    async fn plans(&mut self, filter: &PlanFilter, page: &Page<PlanId>) -> Out<Vec<PlanRow>> {
-        let rows = self
-            .read("list plans", |tables, eye| {
+impl List<PlanFilter, PlanId, PlanRow> for Session {
+    async fn list(&mut self, filter: &PlanFilter, page: &Page<PlanId>) -> Out<Paged<PlanRow>> {
+        let Paged { items, more } = self
+            .query("list plans", |tables, eye| {
                 let plans = tables.execution.plans.values(eye).map(|plan| &plan.binding);
                 let plans = begin(plans, page, |plan| (plan.created_at, plan.id));
                 let plans = plans.filter(|plan| {
@@ -103,15 +162,18 @@ impl PlanReads for Session {
                 let rows = rows.filter(|(_, state)| {
                     filter.states.is_empty() || filter.states.contains(&state.state.as_str())
                 });
-                rows.take(usize::from(page.limit)).collect()
+                paged(rows, page)
             })
             .await?;
-        self.plan_rows(rows).await
+        let items = self.plan_rows(items).await?;
+        Ok(Paged { items, more })
     }
+}
 
-    async fn approved_plans(&mut self, at: DbTime) -> Out<Vec<PlanRow>> {
+impl Find<ApprovedAt, PlanRow> for Session {
+    async fn find(&mut self, &ApprovedAt(at): &ApprovedAt) -> Out<Vec<PlanRow>> {
         let rows = self
-            .read("read approved plans", |tables, eye| {
+            .query("read approved plans", |tables, eye| {
                 let states = tables.execution.plan_states.iter(eye);
                 let approved = states.filter(|(_, state)| state.state == "approved");
                 let rows = approved.filter_map(|(id, _)| found(tables, eye, id));
@@ -121,22 +183,16 @@ impl PlanReads for Session {
             .await?;
         self.plan_rows(rows).await
     }
+}
 
-    async fn approval(&mut self, of: ApprovalId) -> Out<Option<Approval>> {
-        self.read("read approval", |tables, eye| {
-            let found = tables.execution.approvals.get(eye, &of);
-            found.map(|record| record.approval.clone())
-        })
-        .await
-    }
-
+impl PlanReads for Session {
     async fn planned_release(
         &mut self,
         of: ReleaseId,
         machine: MachineId,
     ) -> Out<Option<PlannedRelease>> {
         let release = self
-            .read("read planned release", |tables, eye| {
+            .query("read planned release", |tables, eye| {
                 tables.execution.releases.arc(eye, &of)
             })
             .await?;
@@ -144,7 +200,7 @@ impl PlanReads for Session {
             return Ok(None);
         };
         let own = self
-            .read("read planned machine's renderer", |tables, eye| {
+            .query("read planned machine's renderer", |tables, eye| {
                 let found = tables.execution.release_machines.get(eye, &(of, machine));
                 found.map(|of| of.new.renderer.clone())
             })
@@ -159,7 +215,7 @@ impl PlanReads for Session {
 
     async fn release_origins(&mut self, of: ReleaseId) -> Out<Option<ReleaseOrigins>> {
         let release = self
-            .read("read release's origin", |tables, eye| {
+            .query("read release's origin", |tables, eye| {
                 let release = tables.execution.releases.get(eye, &of);
                 release.map(|release| (release.row.by.principal, release.row.draft))
             })
@@ -168,14 +224,14 @@ impl PlanReads for Session {
             return Ok(None);
         };
         let mut revisions: BTreeSet<RevisionId> = self
-            .read("read release's sources", |tables, eye| {
-                let sources = crate::store::execution::release::sources(tables, eye, of);
+            .query("read release's sources", |tables, eye| {
+                let sources = sources(tables, eye, of);
                 sources.filter_map(|source| source.revision).collect()
             })
             .await?;
         let bases: Vec<RevisionId> = self
-            .read("read release's bases", |tables, eye| {
-                let machines = crate::store::execution::release::machines(tables, eye, of);
+            .query("read release's bases", |tables, eye| {
+                let machines = machines(tables, eye, of);
                 machines
                     .map(|of| RevisionId::ImportBase(of.new.import_base))
                     .collect()
@@ -183,8 +239,8 @@ impl PlanReads for Session {
             .await?;
         revisions.extend(bases);
         let introduced: BTreeSet<RevisionId> = self
-            .read("read draft's entries", |tables, eye| {
-                let entries = super::release_check::entries(tables, eye, draft);
+            .query("read draft's entries", |tables, eye| {
+                let entries = entries(tables, eye, draft);
                 entries.filter_map(|entry| entry.revision).collect()
             })
             .await?;
@@ -200,46 +256,12 @@ impl PlanReads for Session {
         }))
     }
 
-    async fn responsible_humans(
-        &mut self,
-        principals: &BTreeSet<PrincipalId>,
-    ) -> Out<BTreeMap<PrincipalId, PrincipalId>> {
-        use bronzeward_core::principal::Subject;
-        self.read("read responsible humans", |tables, eye| {
-            let found = principals.iter().filter_map(|id| {
-                match tables.authoring.principals.get(eye, id)?.subject {
-                    Subject::Service { responsible, .. } => Some((*id, responsible)),
-                    Subject::Human { .. } => None,
-                }
-            });
-            found.collect()
-        })
-        .await
-    }
-
-    async fn assignment_head_of(&mut self, machine: MachineId) -> Out<Option<HeadId>> {
-        self.read("read assignment head", |tables, eye| {
-            authored::assignment_head(tables, eye, machine).map(|head| head.id)
-        })
-        .await
-    }
-
-    async fn open_drift(&mut self, machine: MachineId) -> Out<Option<OpenDrift>> {
-        self.read("read open drift", |tables, eye| {
-            open_record(tables, eye, machine).map(|open| OpenDrift {
-                opened: open.revision,
-                observed: open.observed_digest,
-            })
-        })
-        .await
-    }
-
     async fn live_plans_approved_by(
         &mut self,
         approver: PrincipalId,
         at: DbTime,
     ) -> Out<BTreeMap<MachineId, Vec<PlanId>>> {
-        self.read("read plans approved by an identity", |tables, eye| {
+        self.query("read plans approved by an identity", |tables, eye| {
             let rows = &tables.execution;
             let approvals = rows.approvals.values(eye);
             let given = approvals.filter(|of| of.approval.approver.principal == approver);

@@ -1,5 +1,7 @@
 //! The families' statements, interleaved by hand: who waits, for whom, and what is then so.
 
+mod release;
+
 use bronzeward_core::dependency::{Class, Classification};
 use bronzeward_core::fence::{Fence, Generation, Owner};
 use bronzeward_core::machine::{Endpoint, IdentityKey, SmbiosUuid, TalosClusterId};
@@ -12,9 +14,9 @@ use bronzeward_core::release::{BoundDraft, RendererRecord};
 use bronzeward_core::revision::{Etag, EtagToken, Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    ClusterRow, Condition, Dependency, Guard, JobReads, JobWrites, NewEntry, NewJob, NewRelease,
-    NewWork, OperationWrites, Page, PrincipalWrites, ReleaseReads, ReleaseWrites, Seed, StoreError,
-    TimelineReads, TimelineWrites, Written,
+    ClusterRow, Condition, Dependency, EventsOf, Find, Guard, Insert, InsertWith, List, NewEntry,
+    NewHuman, NewJob, NewRelease, NewWork, OperationChange, OperationOf, Page, Read,
+    ResponseRecord, Save, Seed, StoreError, TimelineWrites, VersionsOf, Written,
 };
 use bronzeward_engine::rows::{DraftRow, DraftStateRow, MachineRow, MachineStateRow};
 use bronzeward_without::Without;
@@ -46,7 +48,8 @@ fn world(rules: Without) -> Run {
     }
     let mut run = Run::on(sim);
     run.all(async |mut tx: Session| {
-        tx.ensure_human(id(1), "https://issuer", "ada").await?;
+        tx.insert(&NewHuman::of(id(1), "https://issuer", "ada"))
+            .await?;
         tx.send_commit().await
     })
     .expect("a human is recorded");
@@ -160,12 +163,14 @@ fn page<K>() -> Page<K> {
 }
 
 async fn owning(mut tx: Session, guard: Guard) -> Result<(Session, Written), StoreError> {
-    let own = tx.own_job(id(1), &guard, &fence(1), LATER).await?;
+    let own = tx
+        .save(id(1), &guard, OperationChange::own(&fence(1), LATER))
+        .await?;
     Ok((tx, own))
 }
 
 async fn inserting(mut tx: Session, number: u128) -> Result<Session, StoreError> {
-    tx.insert_job(&job(number), START).await?;
+    tx.insert(&job(number).row(START)).await?;
     Ok(tx)
 }
 
@@ -214,7 +219,7 @@ fn a_guard_that_does_not_hold_when_the_statement_begins_waits_for_nobody() {
 fn a_claimed_job_is_no_candidate_before_its_lease_ends() {
     let (mut run, first) = claimed();
     run.commit(first).expect("it commits");
-    let candidate = async |mut tx: Session| tx.publish_candidate().await;
+    let candidate = async |mut tx: Session| tx.read(OperationOf::Queue).await;
     assert_eq!(run.all(candidate), Ok(None));
     run.sim.state().sched.advance(LATER - START);
     assert_eq!(run.all(candidate), Ok(Some(id(1))));
@@ -266,7 +271,7 @@ fn entries_are_numbered_in_the_order_of_their_commits_and_read_by_operation() {
     run.commit(second).expect("it commits");
     let events = run.all(async |mut tx: Session| {
         tx.append_event(id(1), &entry("queued", None)).await?;
-        tx.operation_events(id(1), &page()).await
+        tx.list(&EventsOf(id(1)), &page()).await
     });
     let kinds: Vec<&str> = events
         .expect("it reads")
@@ -335,7 +340,8 @@ fn two_responses(rules: Without) -> Result<(), StoreError> {
             revision: TimelineRevision(3),
             at: START,
         };
-        tx.insert_response(&attempt(), &response, &fence(1)).await?;
+        tx.insert(&ResponseRecord::of(&attempt(), &response, &fence(1)))
+            .await?;
         Ok::<_, StoreError>(tx)
     };
     let first = run.all(answer)?;
@@ -352,79 +358,4 @@ fn a_second_answer_to_an_attempt_is_refused_and_stands_without_its_key() {
     assert_eq!(two_responses(Without::nothing()), refused);
     let rules = Without::rule(Rule::OneResponsePerAttempt);
     assert_eq!(two_responses(rules), Ok(()));
-}
-
-fn seed(number: u128) -> Seed {
-    Seed {
-        id: id(number),
-        kv: true,
-        dependency: Dependency {
-            object: "gen/one".into(),
-            version: 1,
-            created: format!("then {number}"),
-        },
-        classification: Classification {
-            class: Class::Retained,
-            reason: None,
-            scheduled: None,
-        },
-        classified_from: START,
-    }
-}
-
-#[test]
-fn who_seeds_a_version_that_another_seeds_waits_and_leaves_its_row() {
-    let mut run = world(Without::nothing());
-    let seeding = async |mut tx: Session, number| {
-        tx.seed_statuses(&[seed(number)], START).await?;
-        Ok::<_, StoreError>(tx)
-    };
-    let first = run.all(|tx| seeding(tx, 1)).expect("it seeds");
-    // Another creation time of the same number of a path is the same to the index.
-    let second = run.begin(|tx| seeding(tx, 2));
-    run.settle();
-    assert!(!second.done());
-    run.commit(first).expect("it commits");
-    let second = second.take().expect("it goes on");
-    run.commit(second).expect("it commits");
-    let objects = ["gen/one".to_owned()].into();
-    let rows = run.all(async move |mut tx: Session| tx.statuses(&objects).await);
-    let rows = rows.expect("it reads");
-    assert_eq!(rows.iter().map(|row| row.id).collect::<Vec<_>>(), [id(1)]);
-}
-
-#[test]
-fn a_release_that_covers_no_machine_is_refused_at_its_commit() {
-    let mut run = world(Without::nothing());
-    let tx = run.all(|tx| inserting(tx, 1)).expect("it inserts");
-    run.commit(tx).expect("it commits");
-    let new = NewRelease {
-        id: id(1),
-        cluster: id(1),
-        bound: job(1).bound,
-        operation: id(1),
-        digest: Digest([0; 32]),
-        renderer: RendererRecord {
-            contract: Contract {
-                major: 1,
-                minor: 13,
-            },
-            machinery_version: "v1.13.0".into(),
-            machinery_checksum: "h1:x".into(),
-            kubernetes_version: "v1.36.0".into(),
-        },
-        by: signed(),
-        epoch: id(1),
-        sources: Vec::new(),
-        machines: Vec::new(),
-        left_out: Vec::new(),
-    };
-    let inserted = run.all(async move |mut tx: Session| {
-        tx.insert_release(&new, START).await?;
-        Ok::<_, StoreError>(tx)
-    });
-    let outcome = run.commit(inserted.expect("it inserts"));
-    assert_eq!(outcome, Err(StoreError::Integrity("release_complete")));
-    let found = run.all(async |mut tx: Session| tx.release(id(1)).await);
-    assert_eq!(found, Ok(None));
 }

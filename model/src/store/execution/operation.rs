@@ -1,39 +1,26 @@
 //! Operations of plans, their attempts and what came of them.
 
-mod write;
-
 use std::collections::BTreeMap;
 
-use bronzeward_core::drift::{OpenDrift, Resolution};
-use bronzeward_core::fence::Fence;
-use bronzeward_core::node_observation::Read;
-use bronzeward_core::operation::attempt::{Accounting, Attempt, Response};
-use bronzeward_core::operation::preflight::UseTimeCheck;
+use bronzeward_core::operation::attempt::{Accounting, Attempt};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
-    AccountedRow, Marks, NewAccounting, OperationExtras, OperationReads, StoreError,
+    AccountedRow, AttemptsOf, CheckRecord, Find, Insert, InsertWith, Marks, NewAccounting,
+    OperationExtras, OperationReads, ResponseRecord, StoreError,
 };
-use bronzeward_engine::rows::{MachineStateRow, OperationRow};
 use bronzeward_words::TimelineKind;
-use bronzeward_words::id::{AttemptId, ClusterId, MachineId, OperationId};
+use bronzeward_words::id::{AttemptId, MachineId, OperationId};
 
-use super::Out;
-use super::statement::{kept, owned};
-use super::timeline::entries_of;
 use crate::change::watched;
 use crate::pg::session::Session;
 use crate::pg::{Eye, Row, Tables};
-use crate::store::execution::job::Operation;
 use crate::store::execution::node_observation::first_read;
-
-/// A use-time check with what its row names.
-#[derive(Clone, Debug)]
-pub struct Check {
-    pub check: UseTimeCheck,
-    pub operation: Option<OperationId>,
-}
+use crate::store::execution::timeline::entries_of;
+use crate::store::kept::{Out, inserted, kept};
+use crate::store::page::owned;
+use crate::store::parent::Parent;
 
 /// An attempt as it was recorded: without an answer, which is another row.
 #[derive(Clone, Debug)]
@@ -42,57 +29,78 @@ pub struct AttemptRow {
     pub check: TimelineRevision,
 }
 
-/// The answer to an attempt, and whose record it is.
-#[derive(Clone, Debug)]
-pub struct Answer {
-    pub attempt: AttemptId,
-    pub operation: OperationId,
-    pub machine: MachineId,
-    pub response: Response,
-    pub by: Fence,
-}
-
-#[derive(Clone, Copy, Debug)]
-pub struct Closed {
-    pub resolution: Resolution,
-    pub revision: TimelineRevision,
-    pub at: DbTime,
-}
-
-/// A drift record, open until it is closed.
-#[derive(Clone, Debug)]
-pub struct Drift {
-    pub drift: OpenDrift,
-    pub opened_at: DbTime,
-    pub closed: Option<Closed>,
-}
-
-impl Row<(MachineId, i64)> for Check {}
+impl Row<(MachineId, i64)> for CheckRecord {}
 impl Row<(OperationId, u8)> for AttemptId {}
 watched!(AttemptRow, AttemptId, Attempt);
-watched!(Answer, (AttemptId, i64), Response);
+watched!(ResponseRecord, (AttemptId, i64), Response);
 watched!(NewAccounting, AttemptId, Accounting);
-watched!(Drift, (MachineId, i64), Drift);
 
-kept!(
-    Check, (MachineId, i64) => execution.checks;
-    AttemptRow, AttemptId => execution.attempts;
-    AttemptId, (OperationId, u8) => execution.tries;
-    Answer, (AttemptId, i64) => execution.responses;
-    NewAccounting, AttemptId => execution.accountings;
-    Drift, (MachineId, i64) => execution.drifts;
-    MachineStateRow, MachineId => authoring.machine_states;
-);
+kept!(CheckRecord as "use_time_check", |_: (MachineId, i64), row| {
+    parents { machine_id: row.machine, operation_id: row.operation }
+});
 
-/// The machine's open drift record.
-pub(super) fn open_drift(tables: &Tables, eye: Eye, of: MachineId) -> Option<&Drift> {
-    let mut rows = owned(&tables.execution.drifts, eye, of, i64::MIN, i64::MAX).rev();
-    let open = rows.find(|(_, row)| row.closed.is_none());
-    open.map(|(_, row)| row)
+kept!(AttemptRow as "attempt", |_: AttemptId, row| {
+    checks {
+        "attempt_deadlines": row.attempt.transport_deadline > row.attempt.at
+            && row.attempt.verification_deadline >= row.attempt.transport_deadline,
+    }
+    parents {
+        operation_id: row.attempt.operation,
+        machine_id: row.attempt.machine,
+        observation_id: row.attempt.evidence,
+        machine_id_check_revision: Parent::Check(row.attempt.machine, row.check),
+    }
+});
+
+kept!(ResponseRecord as "response", |_: (AttemptId, i64), row| {
+    unique { "response_attempt_key": Some(row.attempt) }
+    parents { attempt_id: row.attempt, machine_id: row.machine }
+});
+
+kept!(NewAccounting as "accounting", |_: AttemptId, row| {
+    parents {
+        attempt_id: row.attempt,
+        start_observation: row.start,
+        end_observation: row.end,
+        act_id: row.act,
+        machine_id: row.machine,
+        principal_id: row.by.principal,
+    }
+});
+
+inserted!(CheckRecord, "insert check", |new| (
+    new.machine,
+    new.check.revision.0
+));
+inserted!(NewAccounting, "insert accounting", |new| new.attempt);
+
+impl InsertWith<Attempt, TimelineRevision> for Session {
+    async fn insert_with(&mut self, new: &Attempt, check: &TimelineRevision) -> Out<()> {
+        self.statement("insert attempt").await?;
+        let attempt = Attempt {
+            response: None,
+            accounting: None,
+            ..new.clone()
+        };
+        let row = AttemptRow {
+            attempt,
+            check: *check,
+        };
+        self.passes(&row)?;
+        self.free::<_, AttemptRow>(&new.id, "attempt_pkey").await?;
+        let index = "attempt_operation_id_number_key";
+        self.put_free((new.operation, new.number), new.id, index)
+            .await?;
+        self.add_row(new.id, row).await
+    }
 }
 
-pub(super) fn open_record(tables: &Tables, eye: Eye, of: MachineId) -> Option<&OpenDrift> {
-    open_drift(tables, eye, of).map(|row| &row.drift)
+impl Insert<ResponseRecord> for Session {
+    async fn insert(&mut self, new: &ResponseRecord) -> Out<()> {
+        self.statement("insert response").await?;
+        let place = self.next_number()?;
+        self.add_row((new.attempt, place), new.clone()).await
+    }
 }
 
 /// An attempt joined with its check, its answer and its accounting: a row per answer, which is
@@ -102,9 +110,7 @@ fn whole(tables: &Tables, eye: Eye, id: &AttemptId) -> Option<Vec<Attempt>> {
     let rows = &tables.execution;
     let row = rows.attempts.get(eye, id)?;
     let check = rows.checks.get(eye, &(row.attempt.machine, row.check.0))?;
-    let Read::Value(access) = &check.check.access else {
-        return None;
-    };
+    let access = check.check.access.value()?;
     let accounting = rows.accountings.get(eye, id).map(|new| Accounting {
         by: new.by,
         start: new.start,
@@ -139,7 +145,7 @@ fn tries(tables: &Tables, eye: Eye, of: OperationId) -> Option<Vec<Attempt>> {
 
 impl Session {
     async fn latest_entry(&mut self, of: OperationId, mark: EntryMark) -> Out<TimelineRevision> {
-        self.read("read latest entry", |tables, eye| {
+        self.query("read latest entry", |tables, eye| {
             let mut entries = entries_of(tables, eye, of, 0).rev();
             let latest = entries.find(|entry| mark.is_on(entry.kind));
             TimelineRevision(latest.map_or(0, |entry| entry.number))
@@ -148,14 +154,16 @@ impl Session {
     }
 }
 
-impl OperationReads for Session {
-    async fn attempts(&mut self, of: OperationId) -> Out<Vec<Attempt>> {
+impl Find<AttemptsOf, Attempt> for Session {
+    async fn find(&mut self, &AttemptsOf(of): &AttemptsOf) -> Out<Vec<Attempt>> {
         let found = self
-            .read("read attempts", |tables, eye| tries(tables, eye, of))
+            .query("read attempts", |tables, eye| tries(tables, eye, of))
             .await?;
         found.ok_or(StoreError::Fault)
     }
+}
 
+impl OperationReads for Session {
     async fn operation_extras(
         &mut self,
         of: &[OperationId],
@@ -201,22 +209,8 @@ impl OperationReads for Session {
         })
     }
 
-    async fn open_operations(&mut self) -> Out<Vec<OperationRow>> {
-        self.read("read open operations", |tables, eye| {
-            let rows = tables.execution.operations.values(eye);
-            let open = rows.filter(|of| of.holds_scope());
-            open.map(|of| of.row.clone()).collect()
-        })
-        .await
-    }
-
-    async fn rollout_holder(&mut self, of: ClusterId) -> Out<Option<OperationId>> {
-        let is = |operation: &Operation| operation.row.cluster == of && operation.holds_scope();
-        self.operation_where("read rollout holder", is).await
-    }
-
     async fn scope_held_since(&mut self, of: MachineId, since: TimelineRevision) -> Out<bool> {
-        self.read("read holders since", |tables, eye| {
+        self.query("read holders since", |tables, eye| {
             let mut operations = tables.execution.operations.values(eye);
             let held = operations.any(|one| {
                 one.row.machine == Some(of) && !one.retired && super::holds(&one.row.state)
@@ -229,16 +223,9 @@ impl OperationReads for Session {
         .await
     }
 
-    async fn drift_record(&mut self, of: MachineId) -> Out<Option<OpenDrift>> {
-        self.read("read drift record", |tables, eye| {
-            open_record(tables, eye, of).copied()
-        })
-        .await
-    }
-
     async fn accounted_operation(&mut self, of: MachineId) -> Out<Option<AccountedRow>> {
         let found = self
-            .read("read accounted operation", |tables, eye| {
+            .query("read accounted operation", |tables, eye| {
                 let rows = &tables.execution;
                 let accounted = rows.accountings.values(eye).filter(|new| new.machine == of);
                 let operations = accounted.filter_map(|new| {
@@ -256,7 +243,7 @@ impl OperationReads for Session {
         Ok(Some(AccountedRow {
             operation,
             artifact,
-            attempts: self.attempts(operation).await?,
+            attempts: self.find(&AttemptsOf(operation)).await?,
         }))
     }
 
@@ -265,7 +252,7 @@ impl OperationReads for Session {
         of: OperationId,
         after: TimelineRevision,
     ) -> Out<Option<DbTime>> {
-        self.read("read ownership's move", |tables, eye| {
+        self.query("read ownership's move", |tables, eye| {
             let mut entries = entries_of(tables, eye, of, after.0.saturating_add(1));
             let moved = entries.find(|entry| entry.kind == TimelineKind::OwnershipTransition);
             moved.map(|entry| entry.at)
@@ -274,7 +261,7 @@ impl OperationReads for Session {
     }
 
     async fn first_read_after(&mut self, of: MachineId, after: DbTime) -> Out<Option<DbTime>> {
-        self.read("read first reading", |tables, eye| {
+        self.query("read first reading", |tables, eye| {
             first_read(tables, eye, of, after)
         })
         .await

@@ -4,6 +4,8 @@
 //! after it. A statement may be lost with its connection, a commit with its answer, and a process
 //! that dies leaves the database to find out.
 
+mod end;
+
 use std::sync::Arc;
 
 use bronzeward_core::time::{DbTime, Span};
@@ -182,7 +184,7 @@ impl Session {
     }
 
     /// Reads from what this session sees.
-    pub(crate) async fn read<T>(
+    pub(crate) async fn query<T>(
         &mut self,
         what: &'static str,
         look: impl FnOnce(&Tables, Eye) -> T,
@@ -329,19 +331,6 @@ impl Session {
         self.write(|db, id, _| db.locks.number(id))
     }
 
-    /// What a foreign key does to the row it names, which must stand.
-    pub(crate) async fn refer(
-        &mut self,
-        rows: impl IntoIterator<Item = (Relation, u128)>,
-    ) -> Result<(), StoreError> {
-        for (relation, key) in rows {
-            let stands = self.look(|tables, eye| tables.stands(eye, (relation, key)));
-            self.check(relation.foreign_key(), stands)?;
-            self.lock_row(relation, key, LockMode::KeyShare).await?;
-        }
-        Ok(())
-    }
-
     /// A unique index: waits for whoever may yet take or free the value, then refuses it or
     /// lets it pass. An index that a test has dropped passes everything.
     pub(crate) async fn unique(
@@ -385,67 +374,6 @@ impl Session {
         match self.write(|db, id, _| db.check_deferred(id))? {
             Ok(()) => Ok(()),
             Err(why) => self.fail(why),
-        }
-    }
-
-    /// COMMIT: its answer may be lost, whether it arrived or not.
-    pub(crate) async fn send_commit(&mut self) -> Result<(), StoreError> {
-        let id = self.id()?;
-        if self.told {
-            self.send_rollback().await;
-            return Err(StoreError::Fault);
-        }
-        self.link = Link::Committing;
-        answered(&self.sim).await;
-        let sim = Arc::clone(&self.sim);
-        let mut state = sim.state();
-        state.trace(self.process, "commit");
-        if !state.db.is_open(id) {
-            self.link = Link::Ended;
-            return Err(StoreError::CommitUnknown);
-        }
-        if state.loses_commit(self.process) {
-            self.link = Link::Ended;
-            let arrived = state.rng.bool();
-            let late = state.rng.bool();
-            state.end_transaction(id, arrived, late);
-            return Err(StoreError::CommitUnknown);
-        }
-        self.link = Link::Ended;
-        state.commit(id)
-    }
-
-    pub(crate) async fn send_rollback(&mut self) {
-        let Ok(id) = self.id() else { return };
-        Leaf::new(&self.sim, Wait::Point).await;
-        if self.link == Link::Up {
-            self.link = Link::Ended;
-            let mut state = self.sim.state();
-            state.trace(self.process, "rollback");
-            state.end_transaction(id, false, false);
-        }
-    }
-}
-
-impl Drop for Session {
-    /// A process that ends with a transaction open leaves the server to find out; a COMMIT on
-    /// its way may arrive all the same.
-    fn drop(&mut self) {
-        let Kind::Transaction(id) = self.kind else {
-            return;
-        };
-        let sim = Arc::clone(&self.sim);
-        let mut state = sim.state();
-        match self.link {
-            Link::Ended | Link::Lost => {}
-            Link::Up => {
-                let late = state.rng.bool();
-                state.end_transaction(id, false, late);
-            }
-            Link::Committing => {
-                let (arrived, late) = (state.rng.bool(), state.rng.bool());
-                state.end_transaction(id, arrived, late);
-            }
         }
     }
 }

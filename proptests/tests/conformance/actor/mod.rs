@@ -2,6 +2,9 @@
 //!
 //! Both sides run this code, so what differs is the store.
 
+mod write;
+
+use std::collections::BTreeSet;
 use std::fmt::Debug;
 
 use bronzeward_core::act::Action;
@@ -11,15 +14,21 @@ use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::store::{
-    ActFilter, ClaimEnd, ClaimFilter, Condition, EndpointChange, EntryKind, EntryOfDraft, Guard,
-    JobEnd, LockMode, OperationFilter, Order, Page, Paged, Select, Snapshot, Store, StoreError,
-    StoreReads, StoreTx, Written,
+    ActFilter, AllClusters, ClaimChange, ClaimFilter, Condition, DisplayName, DraftChange,
+    DraftsOf, DriftEnd, EndpointChange, EntryKind, EntryOfDraft, Guard, HeadMove, HeadsOf,
+    Idempotent, JobEnd, LockMode, MachineBy, MachineFilter, NewHuman, NewServiceIdentity,
+    ObservationsOf, OperationChange, OperationFilter, Order, Page, Paged, PrincipalBy, ReleasesOf,
+    RevisionsOf, RevokedAt, Select, Snapshot, Store, StoreError, StoreReads, StoreTx, Written,
 };
+use bronzeward_engine::rows::OperationRow;
 use bronzeward_engine::rows::{MachineRow, MachineStateRow, PrincipalRow};
-use bronzeward_words::id::{HeadId, Id, Kind, RevisionId};
+use bronzeward_words::id::{
+    DraftId, HeadId, Id, IngestionId, Kind, MachineId, OperationId, PlanId, RevisionId,
+};
 use bronzeward_words::name::MachineName;
 use bronzeward_words::{HeadKind, Review};
 
+use self::write::{insert, update};
 use crate::furniture::{self as rows, FUTURE, PAST, id};
 use crate::op::{If, Lease, Op, Row};
 
@@ -152,38 +161,46 @@ async fn lists<R: StoreReads>(on: &mut R, order: Order, after: Option<u8>) -> An
         (ids.collect(), found.more)
     }
     let of = Some(id(1));
-    let clusters = on.clusters(&page(order, after)).await?;
-    let machines = on.machines(of, None, &page(order, after)).await?;
-    let seen = on.observations(id(1), &page(order, after)).await?;
+    let clusters = on.list(&AllClusters, &page(order, after)).await?;
+    let machines = on
+        .list(
+            &MachineFilter {
+                cluster: of,
+                name: None,
+            },
+            &page(order, after),
+        )
+        .await?;
+    let seen = on.list(&ObservationsOf(id(1)), &page(order, after)).await?;
     let heads = page(order, after).of(HeadId::Profile);
-    let heads = on.heads(HeadKind::Profile, of, &heads).await?;
-    let revisions = match on.head(rows::head(1)).await? {
+    let heads = on.list(&HeadsOf(HeadKind::Profile, of), &heads).await?;
+    let revisions = match on.read(rows::head(1)).await? {
         Some(head) => {
             let page = page(order, after).of(RevisionId::Profile);
-            told(&on.revisions_of(&head, &page).await?, |id| *id)
+            told(&on.list(&RevisionsOf(head.clone()), &page).await?, |id| *id)
         }
         None => (Vec::new(), false),
     };
-    let drafts = on.drafts(of, &page(order, after)).await?;
+    let drafts = on.list(&DraftsOf(of), &page(order, after)).await?;
     let filter = ClaimFilter {
         state: None,
         machine: None,
         cluster: of,
         now: PAST,
     };
-    let claims = on.claims(&filter, &page(order, after)).await?;
-    let releases = on.releases(of, &page(order, after)).await?;
+    let claims = on.list(&filter, &page(order, after)).await?;
+    let releases = on.list(&ReleasesOf(of), &page(order, after)).await?;
     let filter = OperationFilter {
         cluster: of,
         ..OperationFilter::default()
     };
-    let operations = on.operations(&filter, &page(order, after)).await?;
+    let operations = on.list(&filter, &page(order, after)).await?;
     let filter = ActFilter {
         principal: Some(id(1)),
         action: Some(Action::DRAFT_CREATED.as_str().to_owned()),
         since: Some(PAST),
     };
-    let acts = on.acts(&filter, &page(order, after)).await?;
+    let acts = on.list(&filter, &page(order, after)).await?;
     text([
         told(&clusters, |row| row.id),
         told(&machines, |row| row.id),
@@ -202,7 +219,7 @@ async fn lists<R: StoreReads>(on: &mut R, order: Order, after: Option<u8>) -> An
 async fn read<R: StoreReads>(on: &mut R, op: &Op) -> Option<Answered> {
     let answer = match op {
         Op::Read(row) => read_row(on, *row).await,
-        Op::ReadDrafts => on.drafts(None, &page()).await.and_then(|drafts| {
+        Op::ReadDrafts => on.list(&DraftsOf(None), &page()).await.and_then(|drafts| {
             let drafts = drafts.items.iter();
             let seen: Vec<_> = drafts.map(|row| (row.id, row.etag.revision)).collect();
             text(seen)
@@ -228,16 +245,29 @@ async fn read<R: StoreReads>(on: &mut R, op: &Op) -> Option<Answered> {
 
 async fn read_row<R: StoreReads>(on: &mut R, row: Row) -> Answered {
     match row {
-        Row::Machine(of) => text(bare(on.machine(id(of)).await?.into_iter().collect())),
-        Row::State(of) => text(on.machine(id(of)).await?.map(|machine| machine.state)),
-        Row::Draft(of) => text(on.draft(id(of)).await?),
-        Row::Claim(of) => text(timeless_claim(on.claim(id(of)).await?.map(|found| found.0))),
+        Row::Machine(of) => text(bare(
+            on.read(MachineId::from_bits(of.into()))
+                .await?
+                .into_iter()
+                .collect(),
+        )),
+        Row::State(of) => text(
+            on.read(MachineId::from_bits(of.into()))
+                .await?
+                .map(|machine| machine.state),
+        ),
+        Row::Draft(of) => text(on.read(DraftId::from_bits(of.into())).await?),
+        Row::Claim(of) => text(timeless_claim(
+            on.read(IngestionId::from_bits(of.into()))
+                .await?
+                .map(|found| found.0),
+        )),
         Row::Principal(of) => {
-            let found = on.principal(id(of)).await?;
+            let found = on.read(PrincipalBy::Id(id(of))).await?;
             text(found.map(|row| (row.id, row.subject, row.revoked_at)))
         }
-        Row::Operation(of) => text(on.operation(id(of)).await?),
-        Row::Head(of) => text(on.head(rows::head(of)).await?),
+        Row::Operation(of) => text(on.read(OperationId::from_bits(of.into())).await?),
+        Row::Head(of) => text(on.read(rows::head(of)).await?),
         Row::Plan(_) => panic!("a plan's state is only locked"),
     }
 }
@@ -301,7 +331,7 @@ async fn lock<T: StoreTx>(tx: &mut T, op: &Op) -> Option<Answered> {
             Err(error) => Err(error),
         },
         Op::LockActs => at("acts", tx.lock_acts(true).await),
-        Op::Now => at("now", tx.now().await),
+        Op::Now => at("now", tx.clock().await),
         Op::Began => at("began", tx.began().await),
         _ => return None,
     })
@@ -323,222 +353,32 @@ async fn lock_row<T: StoreTx>(tx: &mut T, row: Row, mode: LockMode) -> Answered 
             let states = machines.into_iter().map(|machine| machine.state);
             text(states.collect::<Vec<_>>())
         }
-        Row::Draft(of) => text(tx.lock_draft(id(of), mode).await?),
+        Row::Draft(of) => text(
+            tx.lock_rows(&BTreeSet::<DraftId>::from([id(of)]), Some(mode))
+                .await?
+                .pop(),
+        ),
         Row::Claim(of) => {
-            let mut claims = tx.lock_claims(&[id(of)].into(), Some(mode)).await?;
+            let mut claims = tx
+                .lock_rows(&BTreeSet::<IngestionId>::from([id(of)]), Some(mode))
+                .await?;
             text(timeless_claim(claims.pop()))
         }
         Row::Principal(of) => {
             let modes = [(id(of), Some(mode))].into();
             text(timeless(tx.lock_principals(&modes).await?))
         }
-        Row::Operation(of) => text(tx.lock_operations(&[id(of)].into(), Some(mode)).await?),
+        Row::Operation(of) => text(
+            tx.lock_rows(&BTreeSet::<OperationId>::from([id(of)]), Some(mode))
+                .await?,
+        ),
         Row::Head(of) => {
             let heads = [(rows::head(of), Some(mode))].into();
             text(tx.lock_heads(&heads).await?)
         }
-        Row::Plan(of) => text(tx.lock_plan_states(&[id(of)].into(), Some(mode)).await?),
-    }
-}
-
-fn guard(of: If) -> Guard {
-    let condition = match of {
-        If::Always => return Guard::new(),
-        If::Revision(revision) => Condition::Revision(revision),
-        If::State(state) => Condition::StateIn(vec![state]),
-        If::Generation(generation) => Condition::Generation(rows::fence(generation).generation),
-        If::Live => Condition::LeaseLive,
-        If::Lapsed => Condition::LeaseLapsed,
-        If::Unexpired => Condition::Unexpired,
-        If::False => Condition::Given(false),
-    };
-    Guard::new().and(condition)
-}
-
-fn operation_state(name: &str) -> OperationState {
-    let mut all = OperationState::ALL.into_iter();
-    all.find(|state| state.as_str() == name)
-        .expect("a state of a plan's operation")
-}
-
-async fn update<T: StoreTx>(tx: &mut T, op: &Op) -> Option<Result<Written, StoreError>> {
-    Some(match *op {
-        Op::Advance(of, when) => {
-            let next = rows::token_of(100 + of);
-            tx.advance_draft(id(of), &guard(when), next).await
-        }
-        Op::Discard(of, when) => {
-            let next = rows::token_of(110 + of);
-            tx.discard_draft(id(of), &guard(when), next).await
-        }
-        Op::Extend(of, when, lease) => {
-            let until = match lease {
-                Lease::Past => PAST,
-                Lease::Future => FUTURE,
-                Lease::Soon => match tx.now().await {
-                    Ok(now) => now + rows::SOON,
-                    Err(error) => return Some(Err(error)),
-                },
-            };
-            tx.extend_claim(id(of), &guard(when), until).await
-        }
-        Op::TakeOver(of, when, generation) => {
-            let fence = rows::fence(generation);
-            tx.take_over_claim(id(of), &guard(when), &fence, FUTURE)
-                .await
-        }
-        Op::Stage(of, when) => {
-            let (payload, digest) = rows::envelope();
-            tx.stage_claim(id(of), &guard(when), &payload, digest).await
-        }
-        Op::Pause(of, when) => tx.pause_claim(id(of), &guard(when), PAST).await,
-        Op::TakePaused(of, when, generation, continues) => {
-            let fence = rows::fence(generation);
-            let review = match continues {
-                true => Review::Continued,
-                false => Review::Pending,
-            };
-            let guard = guard(when);
-            tx.take_paused_claim(id(of), &guard, &fence, FUTURE, Some(review))
-                .await
-        }
-        Op::EndClaim(of, when) => {
-            let guard = guard(when);
-            tx.end_claim(id(of), &guard, ClaimEnd::Abandoned).await
-        }
-        Op::Own(of, when, generation) => {
-            let fence = rows::fence(generation);
-            tx.own_job(id(of), &guard(when), &fence, FUTURE).await
-        }
-        Op::Fail(of, when) => {
-            let end = JobEnd::Failed(Problem::new(ProblemCode::InternalError));
-            tx.finish_job(id(of), &guard(when), &end).await
-        }
-        Op::Move(of, when, state) => {
-            let state = operation_state(state);
-            tx.move_operation(id(of), &guard(when), state).await
-        }
-        Op::AdvanceHead(of, when) => {
-            let revision = Some(RevisionId::Profile(id(1)));
-            let next = rows::token_of(120 + of);
-            tx.advance_head(rows::head(of), &guard(when), revision, None, next)
-                .await
-        }
-        Op::RevokeToken(of) => tx.revoke_token(id(of), PAST).await,
-        _ => return None,
-    })
-}
-
-async fn insert<T: StoreTx>(tx: &mut T, op: &Op) -> Answered {
-    match *op {
-        Op::NewDraft(of, by) => text(tx.insert_draft(&rows::draft(of, by), PAST).await?),
-        Op::LaterDraft(of, seconds) => {
-            let at = PAST + Span::seconds(seconds);
-            text(tx.insert_draft(&rows::draft(of, 1), at).await?)
-        }
-        Op::NewMachine(of, uuid) => {
-            let machine = rows::machine(of, uuid);
-            text(tx.insert_machine(&machine, PAST).await?)
-        }
-        Op::NewCluster(of, talos) => {
-            text(tx.insert_cluster(&rows::cluster(of, talos), PAST).await?)
-        }
-        Op::NewReview(of, draft) => text(tx.insert_claim(&rows::review(of, draft)).await?),
-        Op::NewClaim(of, draft, key) => text(tx.insert_claim(&rows::claim(of, draft, key)).await?),
-        Op::NewJob(of, draft, revision) => {
-            let job = rows::job(of, draft, revision);
-            text(tx.insert_job(&job, PAST).await?)
-        }
-        Op::NewOperation(of, plan, cluster) => {
-            let new = rows::commitment(of, plan, cluster);
-            text(tx.insert_operation(&new, rows::epoch()).await?)
-        }
-        Op::NewDrift(machine, revision) => {
-            let drift = rows::drift(machine, revision);
-            text(tx.insert_drift(&drift, PAST).await?)
-        }
-        Op::ExtendDrift(machine, revision, observation) => {
-            let drift = OpenDrift {
-                last_observation: id(observation),
-                ..rows::drift(machine, revision)
-            };
-            text(tx.extend_drift(&drift).await?)
-        }
-        Op::CloseDrift(machine, revision) => {
-            let opened = TimelineRevision(revision);
-            let closed = TimelineRevision(revision + 1);
-            let close = tx.close_drift(id(machine), opened, Resolution::Returned, closed, PAST);
-            text(close.await?)
-        }
-        Op::NewService(of, name) => text(tx.insert_service(id(of), name, id(1)).await?),
-        Op::NewToken(of, owner) => {
-            let token = rows::token(of, owner);
-            text(tx.insert_token(&token, PAST).await?)
-        }
-        Op::Human(of, subject) => {
-            tx.ensure_human(id(of), "https://issuer", subject).await?;
-            text(tx.human("https://issuer", subject).await?.map(|row| row.id))
-        }
-        Op::Display(of, display) => text(tx.refresh_display(id(of), display).await?),
-        Op::Entry(draft, name) => {
-            let entry = EntryOfDraft {
-                kind: EntryKind::Fragment,
-                subject: name.to_owned(),
-                base: None,
-                revision: None,
-            };
-            text(tx.set_draft_entry(id(draft), &entry).await?)
-        }
-        Op::EntryOf(draft, head) => {
-            let entry = EntryOfDraft {
-                kind: EntryKind::Profile,
-                subject: rows::name(head).as_str().to_owned(),
-                base: Some((rows::head(head), 1)),
-                revision: None,
-            };
-            text(tx.set_draft_entry(id(draft), &entry).await?)
-        }
-        Op::NewHead(of, named) => text(tx.insert_head(&rows::new_head(of, named), PAST).await?),
-        Op::NewAct(of) => text(tx.insert_act(&rows::act(of), PAST).await?),
-        Op::Record(of, act) => {
-            let record = rows::record(act);
-            let key = rows::key(of);
-            let insert = tx.insert_idempotency_record(id(1), &key, &record, PAST);
-            text(insert.await?)
-        }
-        Op::Append(machine, act) => {
-            let entry = rows::entry("freeze", act);
-            text(tx.append_entry(id(machine), &entry).await?)
-        }
-        Op::Event(operation) => {
-            let entry = rows::entry("claimed", None);
-            text(tx.append_event(id(operation), &entry).await?)
-        }
-        Op::Seed(first, versions) => {
-            let seeds = versions.iter().zip(first..);
-            let seeds: Vec<_> = seeds.map(|(v, of)| rows::seed(of, *v)).collect();
-            tx.seed_statuses(&seeds, PAST).await?;
-            text(())
-        }
-        Op::Rename(machine, number) => {
-            let name = MachineName::parse(&format!("w{number}")).expect("a name");
-            tx.name_machine(id(machine), &name).await?;
-            text(tx.machine_by_name(id(1), &name).await?)
-        }
-        Op::Endpoint(machine, number) => {
-            let change = EndpointChange {
-                machine: id(machine),
-                revision: TimelineRevision(1),
-                previous: rows::endpoint(machine),
-                next: rows::endpoint(number),
-                reason: None,
-                by: rows::actor(1),
-                epoch: rows::epoch(),
-                act: id(number),
-                at: PAST,
-            };
-            text(tx.change_endpoint(&change).await?)
-        }
-        _ => panic!("{op:?} is no step of a transaction"),
+        Row::Plan(of) => text(
+            tx.lock_rows(&BTreeSet::<PlanId>::from([id(of)]), Some(mode))
+                .await?,
+        ),
     }
 }

@@ -4,6 +4,10 @@
 //! release, which no step looks at, so PostgreSQL gets bare rows (its foreign keys off) and the
 //! simulated store, which keeps no foreign key to a plan, only their states.
 
+mod furnish;
+
+pub use furnish::{furnish, plans};
+
 use bronzeward_core::act::{ActEntry, Action};
 use bronzeward_core::dependency::{Class, Classification};
 use bronzeward_core::drift::OpenDrift;
@@ -23,7 +27,8 @@ use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::provider::Ciphertext;
 use bronzeward_engine::ports::store::{
     Authorship, Dependency, IdempotencyRecord, NewClaim, NewCluster, NewDraft, NewEntry, NewHead,
-    NewJob, NewMachine, NewProfile, NewWork, Seed, StoreError, StoreTx,
+    NewHuman, NewJob, NewMachine, NewProfile, NewServiceIdentity, NewWork, Seed, StoreError,
+    StoreTx,
 };
 use bronzeward_engine::rows::PlanStateRow;
 use bronzeward_words::Purpose;
@@ -356,61 +361,4 @@ pub fn seed(number: u8, version: i64) -> Seed {
         },
         classified_from: PAST,
     }
-}
-
-/// Three of each: humans, machines with an observation, drafts, claims under keys 1 to 3,
-/// publications of the drafts; a service identity (4) with a token; two clusters.
-pub async fn furnish<T: StoreTx>(tx: &mut T) -> Result<(), StoreError> {
-    for number in 1..=STANDING {
-        let subject = format!("human-{number}");
-        tx.ensure_human(id(number), "https://issuer", &subject)
-            .await?;
-    }
-    tx.insert_service(id(4), "service", id(1)).await?;
-    tx.insert_token(&token(1, 4), PAST).await?;
-    tx.insert_cluster(&cluster(1, 'A'), PAST).await?;
-    tx.insert_cluster(&cluster(2, 'B'), PAST).await?;
-    for number in 1..=STANDING {
-        tx.insert_machine(&machine(number, number), PAST).await?;
-        let observed = observation(number);
-        tx.insert_observation_start(&observed.started).await?;
-        tx.insert_observation(&observed).await?;
-        tx.insert_draft(&draft(number, 1), PAST).await?;
-        tx.insert_claim(&claim(number, number, number)).await?;
-        tx.insert_job(&job(number, number, 1), PAST).await?;
-        tx.insert_profile(&profile(number)).await?;
-        tx.insert_head(&new_head(number, number), PAST).await?;
-    }
-    Ok(())
-}
-
-/// Bare plans, one a machine, for PostgreSQL: a superuser's session, no foreign key checked.
-pub fn plans() -> String {
-    let mut sql = String::from("SET session_replication_role = replica;");
-    for number in 1..=STANDING {
-        for (plan, machine) in [(number, number), (number + 10, number)] {
-            sql += &format!(
-                "INSERT INTO plan (id, cluster_id, machine_id, release_id, operation,
-                     configuration_digest, contract, machinery_version, machinery_checksum,
-                     kubernetes_version, key_name, key_version, key_created, smbios_uuid,
-                     talos_cluster_id, import_base_revision_id, route, max_observation_age_s,
-                     check_validity_s, evidence, timeline_revision, principal_id, role, epoch,
-                     act_id, created_at, expires_at)
-                 VALUES ('{plan}', '{cluster}', '{machine}', '{release}', 'adopt',
-                     sha256(''), 'v1.13', 'v', 'c', 'k', 'key', 1, 't', 'u', 't', '{base}', 'r',
-                     60, 60, '{{}}', 1, '{who}', 'author', '{epoch}', '{act}', now(),
-                     now() + interval '1 hour');
-                 INSERT INTO plan_state (plan_id, state) VALUES ('{plan}', 'proposed');",
-                plan = PlanId::from_bits(u128::from(plan)),
-                cluster = ClusterId::from_bits(1),
-                machine = MachineId::from_bits(u128::from(machine)),
-                release = ReleaseId::from_bits(1),
-                base = ImportBaseRevisionId::from_bits(1),
-                who = PrincipalId::from_bits(1),
-                epoch = epoch(),
-                act = ActId::from_bits(1),
-            );
-        }
-    }
-    sql
 }

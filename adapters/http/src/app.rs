@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::pin::Pin;
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError, RwLock};
 
 use axum::Router;
 use axum::extract::{RawPathParams, Request};
@@ -29,6 +29,7 @@ use crate::authorise;
 use crate::call::Accepted;
 use crate::cursor::CursorKey;
 use crate::handlers::{self, Serve};
+use crate::log;
 use crate::problem::{Challenge, Refused};
 
 /// What of the configuration `GET /server` serves.
@@ -47,16 +48,36 @@ pub struct Served {
     pub execution: bool,
 }
 
+/// Something that the composition root finds out when it is asked.
+pub type Asked<T> = Arc<dyn Fn() -> Pin<Box<dyn Future<Output = T> + Send>> + Send + Sync>;
+
 /// Names what keeps this process from serving; nothing does where it names nothing.
-pub type Unready =
-    Arc<dyn Fn() -> Pin<Box<dyn Future<Output = Vec<&'static str>> + Send>> + Send + Sync>;
+pub type Unready = Asked<Vec<&'static str>>;
+
+/// Roles and denied subjects, which an operator may replace while the process serves.
+#[derive(Clone)]
+pub struct CurrentAccess(Arc<RwLock<Arc<Access>>>);
+
+impl CurrentAccess {
+    pub fn new(access: Access) -> Self {
+        Self(Arc::new(RwLock::new(Arc::new(access))))
+    }
+
+    pub fn now(&self) -> Arc<Access> {
+        Arc::clone(&self.0.read().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    pub fn replace(&self, access: Access) {
+        *self.0.write().unwrap_or_else(PoisonError::into_inner) = Arc::new(access);
+    }
+}
 
 /// Everything handlers share.
 pub struct App<W: World> {
     pub db: Db<W>,
     pub entropy: Arc<W::Entropy>,
     pub humans: Arc<W::Humans>,
-    pub access: Access,
+    pub access: CurrentAccess,
     /// None in a process without a provider.
     pub ingestion: Option<Arc<W::Ingestion>>,
     /// The workflow behind ingestions and fragments; none in a process without a provider.
@@ -71,16 +92,17 @@ pub struct App<W: World> {
     pub controller_lease: Option<Span>,
     pub served: Served,
     pub unready: Unready,
+    pub peers: Asked<bronzeward_api::bodies::server::Peers>,
     /// Whether this process was asked to end: what would answer for long ends then.
     pub stopping: Arc<dyn Fn() -> bool + Send + Sync>,
 }
 
 impl<W: World> App<W> {
-    pub fn authenticator(&self) -> Authenticator<'_, W> {
+    pub fn authenticator<'a>(&'a self, access: &'a Access) -> Authenticator<'a, W> {
         Authenticator {
             db: &self.db,
             humans: &self.humans,
-            access: &self.access,
+            access,
         }
     }
 
@@ -92,6 +114,7 @@ impl<W: World> App<W> {
         reads: &EpochReads,
     ) -> Result<Authenticated, Refused> {
         let Some(header) = headers.get(http::header::AUTHORIZATION) else {
+            log::refused("no-credential");
             return Err(Refused::unauthenticated(Challenge::None));
         };
         let credential = header
@@ -102,20 +125,29 @@ impl<W: World> App<W> {
             .map(|(_, credential)| credential.trim())
             .filter(|credential| !credential.is_empty())
             .ok_or_else(|| {
+                log::refused("no-bearer");
                 let why = "The Authorization header holds no bearer token";
                 Refused::unauthenticated(Challenge::InvalidToken(why.into()))
             })?;
-        match self.authenticator().authenticate(credential).await {
+        let access = self.access.now();
+        match self.authenticator(&access).authenticate(credential).await {
             Ok(who) => {
                 reads.report(who.read);
                 Ok(who)
             }
             Err(NotAuthenticated::Refused(why)) => {
+                // The defect of a person's token is told where it is found.
+                if credential.starts_with("bwt_") {
+                    log::refused("service-token");
+                }
                 Err(Refused::unauthenticated(Challenge::InvalidToken(why)))
             }
-            Err(NotAuthenticated::Revoked) => Err(Problem::new(ProblemCode::IdentityRevoked)
-                .say("The identity is revoked.")
-                .into()),
+            Err(NotAuthenticated::Revoked) => {
+                log::refused("revoked");
+                Err(Problem::new(ProblemCode::IdentityRevoked)
+                    .say("The identity is revoked.")
+                    .into())
+            }
             Err(NotAuthenticated::Unavailable(problem)) => Err(problem.into()),
         }
     }
@@ -163,6 +195,7 @@ pub fn router<W: World>(app: Arc<App<W>>) -> Router {
     router
         .fallback(unknown.clone())
         .method_not_allowed_fallback(unknown)
+        .layer(axum::middleware::from_fn(log::told))
         .layer(axum::middleware::from_fn_with_state(
             RequestIds::new(move || entropy.bits()),
             answer::finish,
@@ -244,7 +277,11 @@ async fn answered<W: World>(
     let reads = reads_of(&parts.extensions);
     let who = app.authenticate(&parts.headers, &reads).await?;
     let rules = app.db.rules();
-    let role = authorise::authorise(&rules, route, who.kind, &who.roles)?;
+    let role = authorise::authorise(&rules, route, who.kind, &who.roles).inspect_err(|_| {
+        if let Some(principal) = who.principal {
+            log::acting(principal, None);
+        }
+    })?;
     authorise::serves(&rules, route, app.db.start_mode())?;
     authorise::implemented(route)?;
     let accepted = Accepted::new(app, route, params, who, role, parts, body)?;

@@ -151,7 +151,9 @@ impl<'a, W: World> Accepted<'a, W> {
             json,
         )?;
         let (fingerprint, keyed) = self.fingerprint(input).await?;
-        let principal = self.app.authenticator().principal(&self.who).await?;
+        let access = self.app.access.now();
+        let principal = self.app.authenticator(&access).principal(&self.who).await?;
+        crate::log::acting(principal, self.role);
         let recomputed = match keyed {
             None => None,
             Some((fingerprints, text)) => {

@@ -12,6 +12,7 @@ pub mod cursor;
 pub mod fingerprint;
 mod handlers;
 pub mod headers;
+mod log;
 pub mod problem;
 pub mod query;
 pub mod reply;

@@ -129,6 +129,8 @@ impl Inner {
             .and_then(|answer| {
                 wire::Response::decode(answer.as_slice()).map_err(|_| Unavailable::Protocol)
             });
+        let outcome = answer.as_ref().map_or_else(|why| why.code(), |_| "ok");
+        tracing::info!(target: "call", of = "renderer", outcome);
         let grown = worker
             .resident()
             .is_some_and(|bytes| bytes > memory / IDLE_PART);
@@ -148,6 +150,7 @@ impl Inner {
                 return Ok(worker);
             }
             self.ended.fetch_add(1, Ordering::Relaxed);
+            tracing::info!(target: "call", of = "renderer-restart", cause = "ended-idle");
             worker.end().await;
         }
         self.introduced()
@@ -158,6 +161,7 @@ impl Inner {
 
     async fn replace(&self, lease: Lease<Worker>, worker: Worker, why: &'static str) {
         self.ended.fetch_add(1, Ordering::Relaxed);
+        tracing::info!(target: "call", of = "renderer-restart", cause = why);
         tracing::warn!(why, "a renderer worker was ended");
         worker.end().await;
         // A failure leaves the slot empty and shows at the next request, which tries again.

@@ -106,6 +106,11 @@ impl<R: Rules> Provider<R> {
         outcome
     }
 
+    /// Whether the provider gives its keys now. The kept ones stay as they are.
+    pub async fn reach(&self) -> Result<(), Outage> {
+        keys::fetch(&self.fetcher, &self.settings).await.map(drop)
+    }
+
     async fn verified(&self, token: &jwt::Token<'_>, now: DbTime) -> Result<TokenClaims, Refusal> {
         let asymmetric = token.algorithm().is_some();
         if !self.rules.holds(Rule::JwtAlgorithm, asymmetric) {

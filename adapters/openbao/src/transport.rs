@@ -3,6 +3,7 @@
 //! No write is repeated here, since it may have been done.
 
 use std::fmt::{Arguments, Display};
+use std::time::Instant;
 
 use bronzeward_engine::ports::provider::{Failure, TokenState};
 use bytes::Bytes;
@@ -158,6 +159,7 @@ impl Transport {
     }
 
     async fn call(&self, call: &'static str, route: Route<'_>) -> Result<Reply, Failure> {
+        let began = Instant::now();
         let mut outcome = self.send(&route).await;
         if let Ok((reply, token)) = &outcome
             && reply.status == 403
@@ -179,6 +181,14 @@ impl Transport {
             }
         }
         let identity = self.identity;
+        let ended = match &outcome {
+            Ok((reply, _)) if reply.status == 200 => "ok",
+            Ok((reply, _)) => answer::failure(reply).code(),
+            Err(failure) => failure.code(),
+        };
+        let ended = ended.trim_start_matches("provider-");
+        let seconds = began.elapsed().as_secs_f64();
+        tracing::info!(target: "call", of = "provider", identity, outcome = ended, seconds);
         match &outcome {
             Err(failure) => {
                 let failure = failure.code();
@@ -206,6 +216,17 @@ impl Transport {
             Ok(token) => self.probe(token).await,
             Err(failure) => TokenState::Undecided(failure),
         }
+    }
+
+    /// That call's answer. Its refusal is expected, so it is neither logged nor counted.
+    pub(crate) async fn look_up_self(&self) -> Result<Reply, Failure> {
+        let route = Route::read("auth/token/lookup-self");
+        let (reply, token) = self.send(&route).await?;
+        if answer::token_state(&reply) == TokenState::Dead && self.credential.replaces(&token).await
+        {
+            return Ok(self.send(&route).await?.0);
+        }
+        Ok(reply)
     }
 
     async fn probe(&self, token: HeaderValue) -> TokenState {

@@ -5,6 +5,7 @@
 
 mod adoption;
 pub mod advisory;
+pub mod census;
 pub mod closing;
 mod continuation;
 mod convert;

@@ -17,12 +17,12 @@ use bronzeward_words::id::EpochId;
 use bronzeward_words::rules::Rules;
 use clap::{Parser, Subcommand};
 use tokio::signal::unix::{SignalKind, signal};
-use tracing_subscriber::fmt::format::FmtSpan;
 
 use crate::check_token;
 use crate::config::Config;
 use crate::orphans;
 use crate::parts::SystemEntropy;
+use crate::reload::Reload;
 use crate::run::{self, ServeError, Starting};
 use crate::secrets;
 use crate::tokens::{self, TokenCommand};
@@ -40,7 +40,7 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Serve the API until a SIGTERM or SIGINT.
+    /// Serve the API until a SIGTERM or SIGINT. A SIGHUP reads roles and denied subjects again.
     Serve {
         #[arg(long)]
         config: PathBuf,
@@ -93,16 +93,9 @@ pub async fn process<R: Rules, D: Renderer + 'static>(
     watching: Option<Watching>,
 ) -> ExitCode {
     let cli = Cli::parse();
-    tracing_subscriber::fmt()
-        .json()
-        .with_writer(std::io::stderr)
-        // How long a span took; spans are of level debug, which an operator asks for.
-        .with_span_events(FmtSpan::CLOSE)
-        .with_env_filter(
-            tracing_subscriber::EnvFilter::try_from_default_env()
-                .unwrap_or_else(|_| "info,tower=warn,hyper=warn".into()),
-        )
-        .init();
+    if !matches!(cli.command, Command::Serve { .. }) {
+        crate::log::begin(None);
+    }
     match run(cli, rules, around, watching).await {
         Ok(lines) => match print(&lines) {
             Ok(()) => ExitCode::SUCCESS,
@@ -117,7 +110,7 @@ pub async fn process<R: Rules, D: Renderer + 'static>(
 }
 
 /// Runs a command under `rules`; the lines it prints are what a person asked for.
-pub async fn run<R: Rules, D: Renderer + 'static>(
+async fn run<R: Rules, D: Renderer + 'static>(
     cli: Cli,
     rules: R,
     around: impl FnOnce(MachineryRenderer) -> D,
@@ -132,11 +125,12 @@ pub async fn run<R: Rules, D: Renderer + 'static>(
                 true => Starting::Recovery,
                 false => Starting::Normal,
             };
+            let reload = Reload::of(config.clone())?;
             let config = Config::read(&config)?;
             let shutdown = Shutdown::new();
             stop_on_signal(shutdown.clone())?;
             let tested = (around, watching);
-            run::serve(config, rules, starting, tested, shutdown).await?;
+            run::serve(config, rules, starting, tested, shutdown, reload).await?;
             Ok(Vec::new())
         }
         Command::Migrate { config } => migrate(&Config::read(&config)?).await,

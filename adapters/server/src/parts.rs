@@ -13,6 +13,7 @@ use bronzeward_engine::world::{Permit, World};
 use bronzeward_machinery::MachineryRenderer;
 use bronzeward_wake::Bell;
 use bronzeward_words::rules::{Enforced, Rules};
+use tracing::Instrument as _;
 
 /// The world of a running server, under rules it cannot change. A test may put a gate
 /// before the renderer, which no test could see from outside the process.
@@ -76,7 +77,8 @@ pub struct SystemTasks;
 
 impl Tasks for SystemTasks {
     fn spawn(&self, work: impl Future<Output = ()> + Send + 'static) {
-        tokio::spawn(work);
+        // What a request starts is logged under its identifier.
+        tokio::spawn(Box::pin(work).in_current_span());
     }
 }
 
@@ -153,6 +155,7 @@ impl<R: Rules> HumanTokens for Humans<R> {
                 expires_at: claims.exp,
             }),
             Err(bronzeward_oidc::Refusal::Token(defect)) => {
+                tracing::info!(target: "call", of = "credential", reason = defect.as_str());
                 Err(HumanTokenRefusal::Refused(defect.explain()))
             }
             Err(bronzeward_oidc::Refusal::Unavailable(_)) => Err(HumanTokenRefusal::Unavailable),

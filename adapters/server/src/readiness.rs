@@ -3,50 +3,46 @@
 //! OpenBao and the identity provider are no part of it: without them much is served still, and a
 //! balancer that takes every process out of use serves nothing.
 
-use std::convert::Infallible;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use bronzeward_core::recovery::StartMode;
 use bronzeward_http::app::Unready;
 use bronzeward_postgres::migrate::{self, MigrateError};
 use bronzeward_postgres::session::Pool;
 use bronzeward_postgres::tx::Mode;
-use bronzeward_wake::{Bounds, Cache};
+use bronzeward_wake::Shutdown;
+
+use crate::paced::Paced;
 
 /// The database is looked at once in this time, however many ask.
 const FRESH: Duration = Duration::from_secs(1);
-/// While it is looked at, others get the answer before.
-const USABLE: Duration = Duration::from_secs(5);
 /// How long the database may take; a balancer that asks does not wait for long either.
 const DEADLINE: Duration = Duration::from_millis(900);
 
-/// Looks at the database, and at how this process was started.
+/// Looks at the database, at how this process was started, and whether it stops.
 pub(crate) fn unready(
     pool: Pool,
+    shutdown: Shutdown,
     start_mode: impl Fn() -> StartMode + Send + Sync + 'static,
 ) -> Unready {
-    let micros = |length: Duration| i64::try_from(length.as_micros()).unwrap_or(i64::MAX);
-    let kept = Arc::new(Cache::<Option<&'static str>, Infallible>::new(Bounds {
-        fresh: micros(FRESH),
-        usable: micros(USABLE),
-        burst: 0,
-        refill: micros(USABLE),
+    let kept = Arc::new(Paced::new(FRESH, move || {
+        let pool = pool.clone();
+        async move { database(&pool).await }
     }));
-    let began = Instant::now();
     Arc::new(move || {
-        let (kept, pool) = (Arc::clone(&kept), pool.clone());
+        let kept = Arc::clone(&kept);
         // Before its entry such a process serves that alone.
         let recovery = matches!(start_mode(), StartMode::Recovery { entered: None, .. });
+        let recovery = recovery.then_some("recovery");
+        let stopping = shutdown.asked().then_some("stopping");
         Box::pin(async move {
-            let now = micros(began.elapsed());
-            let looked = kept.value(now, || async { Ok(database(&pool).await) });
-            let database = match looked.await {
-                Ok(found) => *found,
-                Err(never) => match never {},
-            };
-            let recovery = recovery.then_some("recovery");
-            database.into_iter().chain(recovery).collect()
+            let database = *kept.value().await;
+            database
+                .into_iter()
+                .chain(recovery)
+                .chain(stopping)
+                .collect()
         })
     })
 }

@@ -13,7 +13,7 @@ use bronzeward_engine::ports::provider::KeyName;
 use bronzeward_engine::ports::renderer::Renderer;
 use bronzeward_engine::ports::store::{RequestReads, Snapshot, Store};
 use bronzeward_engine::world::{Db, Process};
-use bronzeward_http::app::{App, Served, router};
+use bronzeward_http::app::{App, CurrentAccess, Served, router};
 use bronzeward_http::cursor::CursorKey;
 use bronzeward_machinery::MachineryRenderer;
 use bronzeward_openbao::{Ingestion, IngestionKeys};
@@ -28,8 +28,11 @@ use crate::config::provider::Identity;
 use crate::config::{Config, Provider};
 pub use crate::database::sessions;
 use crate::identity::{access, identity_provider};
+use crate::metrics::Metrics;
+use crate::monitoring::Monitoring;
 use crate::parts::{Bells, Humans, Real, SystemEntropy};
 pub use crate::provider::{credential, endpoint};
+use crate::reload::Reload;
 
 /// How long starting may take, and how long a stop waits for open requests.
 const STARTING: Duration = Duration::from_secs(15);
@@ -78,26 +81,40 @@ pub enum Starting {
 
 /// Runs a server until a shutdown is asked for. The pair is what a test may change: what stands
 /// before the renderer, and how the dependency monitor runs, if it does.
-pub async fn serve<R: Rules, D: Renderer + 'static>(
+pub(crate) async fn serve<R: Rules, D: Renderer + 'static>(
     config: Config,
     rules: R,
     starting: Starting,
     tested: (impl FnOnce(MachineryRenderer) -> D, Option<Watching>),
     shutdown: Shutdown,
+    reload: Reload,
 ) -> Result<(), ServeError> {
+    let calls = crate::log::begin(config.log.format);
     let started = start(&config, rules, starting, tested, &shutdown);
     let (app, listener) = tokio::time::timeout(STARTING, started)
         .await
         .map_err(|_| ServeError::Slow)??;
+    let operations = config.operations.clone();
+    let (pool, tokens) = (app.db.store().pool(), crate::peers::token_ends(&config)?);
+    let monitoring = Monitoring {
+        unready: Arc::clone(&app.unready),
+        peers: Arc::clone(&app.peers),
+        metrics: Metrics::new(calls, pool, starting, tokens, operations.interval.0),
+    };
+    monitoring.serve(operations.listen).await?;
+    tokio::spawn(reload.run(config, app.access.clone()));
     let address = listener.local_addr().map_err(|_| ServeError::Listener)?;
     tracing::info!(event = "serving", %address, "bronzeward serves");
     crate::notify::serving(&shutdown);
-    let asked = shutdown.clone();
-    let serving = axum::serve(listener, router(app))
-        .with_graceful_shutdown(async move { asked.wait().await });
+    let (asked, drain) = (shutdown.clone(), operations.drain.0);
+    let serving = axum::serve(listener, router(app)).with_graceful_shutdown(async move {
+        asked.wait().await;
+        // A balancer goes on sending until it has seen that this process is not ready.
+        tokio::time::sleep(drain).await;
+    });
     let stopped = async {
         shutdown.wait().await;
-        tokio::time::sleep(STOPPING).await;
+        tokio::time::sleep(drain + STOPPING).await;
     };
     tokio::select! {
         biased;
@@ -163,14 +180,20 @@ async fn start<R: Rules, D: Renderer + 'static>(
     }
     let recoverer = crate::execution::recoverer(config, &db)?;
     let started = db.clone();
-    let unready = crate::readiness::unready(pool, move || started.start_mode());
+    let unready = crate::readiness::unready(pool, shutdown.clone(), move || started.start_mode());
+    let humans = Arc::new(Humans(identity_provider(config, rules)?));
+    let peers = Arc::new(crate::peers::peers(config, Arc::clone(&humans))?);
     let app = App {
+        peers: Arc::new(move || {
+            let peers = Arc::clone(&peers);
+            Box::pin(async move { Arc::unwrap_or_clone(peers.value().await) })
+        }),
         unready,
         db,
         recoverer,
         entropy,
-        humans: Arc::new(Humans(identity_provider(config, rules)?)),
-        access: access(config)?,
+        humans,
+        access: CurrentAccess::new(access(config)?),
         ingestion,
         ingester,
         renderer,

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use bronzeward_core::node_observation::{AccessVersion, Values};
+use bronzeward_core::operation::attempt::ResponseClass;
 use bronzeward_core::talos_access::Lasting;
-use bronzeward_words::id::ClusterId;
+use bronzeward_words::id::{ClusterId, OperationId};
 
 use crate::ports::node::{NodeObservation, NotUsable, TalosAccess};
 use crate::ports::store::Store;
@@ -15,6 +16,7 @@ use crate::world::{Db, World};
 /// A cluster's Talos access as one use reads it, with the version that is recorded. It has
 /// no Debug.
 pub struct Accessed {
+    pub cluster: ClusterId,
     pub access: TalosAccess,
     pub version: AccessVersion,
 }
@@ -22,10 +24,41 @@ pub struct Accessed {
 impl Accessed {
     /// What is recorded of a reading that was made with it.
     pub(crate) fn beside(&self, seen: NodeObservation) -> Values {
+        tell_read(self.cluster, &seen);
         Values {
             access_expires: self.access.expires(),
             ..seen.into_values(self.version.clone())
         }
+    }
+}
+
+/// Tells whoever counts calls how a node answered. It is no line of the log.
+fn called(cluster: ClusterId, call: &'static str, class: &'static str) {
+    tracing::info!(target: "call", of = "node", cluster = cluster.as_str(), call, class);
+}
+
+pub(crate) fn tell_read(cluster: ClusterId, seen: &NodeObservation) {
+    let configuration = seen
+        .configuration
+        .as_ref()
+        .and_then(|read| read.as_ref().err());
+    let unread = seen.identity.as_ref().err().or(configuration);
+    called(
+        cluster,
+        "read",
+        unread.map_or("ok", |why| why.code.as_str()),
+    );
+}
+
+pub(crate) fn tell_applied(cluster: ClusterId, operation: OperationId, class: ResponseClass) {
+    called(cluster, "apply", class.as_str());
+    if class == ResponseClass::Transport {
+        tracing::warn!(
+            event = "answer-lost",
+            %cluster,
+            %operation,
+            "nobody knows whether a request landed; a recovery-admin has to account for it"
+        );
     }
 }
 

@@ -32,6 +32,10 @@ pub enum PlanMode {
 /// deadline or attempt limit.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend(
+    "if" = {"properties": {"operation": {"const": "apply-config"}}},
+    "then" = {"required": ["mode"], "properties": {"mode": {"type": "string"}}},
+))]
 pub struct CreatePlan {
     pub release_id: ReleaseId,
     pub machine: MachineId,

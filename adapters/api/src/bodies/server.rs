@@ -54,6 +54,18 @@ pub struct Server {
     pub max_transport_deadline_seconds: u64,
     pub ingestion_claim: Option<IngestionClaim>,
     pub plan_defaults: PlanDefaults,
+    /// Absent from the answers of earlier versions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub peers: Option<Peers>,
+}
+
+/// How those answered lately without whom a process is still ready: `ok`, or a word for what is
+/// wrong.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Peers {
+    pub provider: String,
+    pub identity_provider: String,
 }
 
 endpoints! { probes:

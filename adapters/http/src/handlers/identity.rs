@@ -50,7 +50,7 @@ pub async fn revoke<W: World>(
         },
         _ => return Err(Problem::invalid_request("It names exactly one identity.").into()),
     };
-    let access = &call.app.access;
+    let access = &call.app.access.now();
     let reply = call.reply();
     let answer = call
         .requests()

@@ -111,6 +111,7 @@ pub async fn server<W: World>(
                 absolute_expiry_seconds,
             }),
         plan_defaults: served.plan_defaults.clone(),
+        peers: Some((call.app.peers)().await),
     }))
 }
 

@@ -11,7 +11,7 @@ mod tls;
 mod verifier;
 pub mod wire;
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bronzeward_engine::ports::store::StoreError;
 use deadpool::managed::{self, Metrics, RecycleError, RecycleResult};
@@ -117,7 +117,10 @@ impl Pool {
     }
 
     pub(crate) async fn session(&self) -> Result<Pooled, StoreError> {
-        self.sessions.get().await.map_err(|error| match error {
+        let began = Instant::now();
+        let session = self.sessions.get().await;
+        tracing::info!(target: "call", of = "database", seconds = began.elapsed().as_secs_f64());
+        session.map_err(|error| match error {
             managed::PoolError::Backend(error) => error.outage(),
             _ => {
                 tracing::warn!("no database connection became free in time");

@@ -5,6 +5,7 @@
 
 mod auth;
 mod database;
+mod operations;
 mod paths;
 pub mod provider;
 mod renderer;
@@ -18,6 +19,7 @@ use serde::Deserialize;
 
 pub use auth::{Auth, DeniedSubject, Oidc, Roles};
 pub use database::Database;
+pub use operations::{Log, LogFormat, Operations};
 pub use provider::Provider;
 pub use renderer::{Confinement, Renderer};
 use value::{Lasting, OneOrMore};
@@ -48,6 +50,10 @@ pub struct Config {
     pub provider: Option<Provider>,
     pub ingestion: Option<Ingestion>,
     pub execution: Option<Execution>,
+    #[serde(default)]
+    pub operations: Operations,
+    #[serde(default)]
+    pub log: Log,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -160,6 +166,7 @@ impl Config {
     fn check(&self) -> Result<(), ConfigError> {
         self.database.check()?;
         self.auth.check()?;
+        self.operations.check()?;
         if let Some(provider) = &self.provider {
             provider.check()?;
             if self.ingestion.is_none() {

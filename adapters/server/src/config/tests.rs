@@ -330,3 +330,16 @@ fn identities_have_token_files_or_log_in() {
         assert_eq!(refused(&with(&more)).place, place);
     }
 }
+
+#[test]
+fn a_slip_in_how_a_server_is_watched_is_named_by_its_key() {
+    for (part, place) in [
+        ("operations: {listen: 9464}", "operations.listen"),
+        ("operations: {interval: 0s}", "operations.interval"),
+        ("operations: {interval: 61m}", "operations.interval"),
+        ("operations: {drain: 6m}", "operations.drain"),
+        ("log: {format: xml}", "log.format"),
+    ] {
+        assert_eq!(refused(&format!("{LEAST}{part}")).place, place);
+    }
+}

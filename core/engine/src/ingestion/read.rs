@@ -73,6 +73,7 @@ impl<W: World> Ingester<W> {
         let reading = self.reader.observe(&usable, target.endpoint, asked, limits);
         let seen = reading.await;
         drop(usable);
+        talos_access::tell_read(target.cluster, &seen);
         match &seen.identity {
             Err(unread) => {
                 return Err(unread_problem(machine, *unread, unread.of_identity()).into());

@@ -299,7 +299,11 @@ impl<W: World> Observer<W> {
             Err(unusable) => Err(unusable),
         };
         match usable {
-            Ok(access) => Ok(Accessed { access, version }),
+            Ok(access) => Ok(Accessed {
+                cluster,
+                access,
+                version,
+            }),
             // The version was read and is recorded; what it holds opens no node.
             Err(unusable) => {
                 tracing::warn!(

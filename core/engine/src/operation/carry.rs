@@ -248,6 +248,7 @@ impl<W: World> Controller<W> {
         };
         let answer = self.send(permit, &ready).await;
         drop(ready);
+        crate::talos_access::tell_applied(binding.cluster, owned.operation, answer.class);
         tracing::info!(
             event = "answered",
             operation = %owned.operation,

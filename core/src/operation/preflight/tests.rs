@@ -478,6 +478,7 @@ fn each_part_of_the_evidence_refuses_alone() {
     }
 }
 
+// covers-part: DS023 (a node that shows the artifact already admits a retry alone)
 #[test]
 fn another_digest_refuses_and_says_so_and_the_artifacts_is_taken_on_a_retry_only() {
     let stranger = World {

@@ -332,3 +332,4 @@ fn a_secret_that_came_with_the_import_is_replaced_by_a_fragment_as_any_setting_i
 }
 
 mod dropped;
+mod kinds;

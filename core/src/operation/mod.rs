@@ -19,6 +19,7 @@ use crate::operation::preflight::{Admission, NotAdmitted, SafeToRetryEntry};
 use crate::refused::Refused;
 use crate::revision::TimelineRevision;
 use crate::time::DbTime;
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::{ClusterId, EpochId, MachineId, OperationId, PlanId};
 use bronzeward_words::rules::{Rule, Rules};
 
@@ -26,6 +27,8 @@ use bronzeward_words::rules::{Rule, Rules};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Common {
     pub id: OperationId,
+    /// That of its plan.
+    pub kind: OperationKind,
     pub plan: PlanId,
     pub machine: MachineId,
     /// The rollout scope.

@@ -12,6 +12,7 @@ use bronzeward_words::{PreflightCause, Purpose};
 fn common() -> Common {
     Common {
         id: OperationId::from_bits(1),
+        kind: OperationKind::ApplyConfig,
         plan: PlanId::from_bits(1),
         machine: MachineId::from_bits(1),
         cluster: ClusterId::from_bits(1),

@@ -6,7 +6,7 @@
 use std::fmt;
 
 use crate::operation::preflight::EarlierFailure;
-use crate::plan::{AnyPlan, Terms};
+use crate::plan::AnyPlan;
 use crate::revision::TimelineRevision;
 use crate::time::DbTime;
 use bronzeward_words::id::{ActId, ApprovalId, EpochId, ObservationId, OperationId, ReleaseId};
@@ -199,7 +199,7 @@ impl PlanFacts {
             let (record, role) = (Record::Approval(approval.id), Some(Role::Approver));
             Waiting::new(WaitingCondition::EarlierEpoch, since, record, role)
         });
-        let sends = matches!(bound.terms, Terms::ApplyConfig(_));
+        let sends = bound.terms.kind().sends();
         let machine = &self.machine;
         let failure = self.failure.filter(|one| sends && one.holds(approval));
         newer

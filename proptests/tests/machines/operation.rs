@@ -18,7 +18,7 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_without::Without;
 use bronzeward_words::id::{ClusterId, MachineId, OperationId, PlanId};
 use bronzeward_words::rules::{Enforced, Rule, Rules};
-use bronzeward_words::{PreflightCheck, Purpose, Role};
+use bronzeward_words::{OperationKind, PreflightCheck, Purpose, Role};
 
 use super::check::{Held, ensure, fails, holds, same};
 use super::furniture::{
@@ -78,6 +78,7 @@ impl<R: Rules> World<R> {
         let admission = admitted(&Enforced, &asked).expect("admitted");
         let common = Common {
             id: id(),
+            kind: OperationKind::ApplyConfig,
             plan: PlanId::from_bits(1),
             machine: MachineId::from_bits(1),
             cluster: ClusterId::from_bits(1),

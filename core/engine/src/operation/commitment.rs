@@ -66,6 +66,7 @@ async fn committed<W: World>(
         &admission,
         Common {
             id,
+            kind: binding.terms.kind().into(),
             plan,
             machine: binding.machine,
             cluster: binding.cluster,

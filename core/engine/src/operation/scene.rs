@@ -240,6 +240,7 @@ pub(crate) async fn whole<T: StoreReads>(
     let marks = rows.operation_marks(row.id).await?;
     let common = Common {
         id: row.id,
+        kind: row.kind,
         plan,
         machine,
         cluster: row.cluster,

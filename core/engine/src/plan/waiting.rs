@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::OperationState;
+use bronzeward_core::plan::AnyPlan;
 use bronzeward_core::plan::waiting::{Holder, MachineFacts, PlanFacts, Waiting};
-use bronzeward_core::plan::{AnyPlan, Terms};
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::DbTime;
@@ -97,7 +97,7 @@ pub async fn plans<S: StoreReads>(
     let machines = snapshot.find(&machines).await?;
     let machines: BTreeMap<_, _> = machines.iter().map(|row| (row.id, row)).collect();
     let sent = live.iter().map(|plan| plan.binding());
-    let sent = sent.filter(|bound| matches!(bound.terms, Terms::ApplyConfig(_)));
+    let sent = sent.filter(|bound| bound.terms.kind().sends());
     let releases: BTreeSet<_> = sent.map(|bound| bound.release).collect();
     let failures = match releases.is_empty() {
         true => BTreeMap::new(),

@@ -31,7 +31,6 @@ use bronzeward_engine::ports::store::{
     StoreTx,
 };
 use bronzeward_engine::rows::PlanStateRow;
-use bronzeward_words::Purpose;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::HeadId;
@@ -45,6 +44,7 @@ use bronzeward_words::{CallerKind, Role};
 use bronzeward_words::{EventKind, Platform};
 use bronzeward_words::{HeadKind, IngestionSource};
 use bronzeward_words::{IngestionKind, Review, Staging};
+use bronzeward_words::{OperationKind, Purpose};
 
 /// How many of each kind of row a case finds.
 pub const STANDING: u8 = 3;
@@ -186,6 +186,7 @@ pub fn job(number: u8, of: u8, revision: i64) -> NewJob {
 pub fn commitment(number: u8, plan: u8, cluster: u8) -> Common {
     Common {
         id: id(number),
+        kind: OperationKind::ApplyConfig,
         plan: id(plan),
         machine: id(plan % 10),
         cluster: id(cluster),

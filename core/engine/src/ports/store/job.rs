@@ -120,7 +120,7 @@ impl OperationRow {
     /// `Unique("operation_rollout_holder")` refuses it where the check before it was dropped.
     pub fn committed(new: &Common, epoch: EpochId) -> Self {
         Self {
-            kind: OperationKind::ApplyConfig,
+            kind: new.kind,
             state: OperationState::Committed.as_str().to_owned(),
             fence: Some(new.fence.clone()),
             lease_until: Some(new.lease_until),

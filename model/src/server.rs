@@ -261,6 +261,7 @@ fn compose(id: ProcessId, ports: &Ports, db: Db<Model>, denied: &BTreeSet<&'stat
     let timers = Timers::ordered(Span::from(HEARTBEAT), CLAIM_LEASE, CLAIM_EXPIRY);
     let (executor, reader) = (Arc::clone(&ports.executor), Arc::clone(&ports.reader));
     let observer = Observer::new(db.clone(), executor, reader, LIMITS);
+    let observer = observer.comparing(Some(Arc::clone(&ports.renderer)));
     Server {
         id,
         humans: Arc::clone(&ports.humans),
@@ -339,6 +340,7 @@ fn run(sim: &Arc<Sim>, ports: &Ports, server: &Server, loops: Loops) {
         lease: LEASE,
         recovery_interval: Duration::from_secs(4),
         drift_interval: Duration::from_secs(10),
+        drift_alert_delay: Span::seconds(7),
         settling: Duration::from_millis(500),
     };
     let controller = Arc::new(Controller::new(parts, settings));

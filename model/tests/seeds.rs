@@ -86,6 +86,7 @@ fn the_gates_seeds_are_clean_and_not_quiet() {
         "failed",
         "a release",
         "a drift opened",
+        "another spelling of Applied",
         "an identity revoked",
         "a recovery observation",
         "a claim taken over",

@@ -1,13 +1,15 @@
-//! Drift records.
+//! Drift records, and announced work.
 
 use bronzeward_core::drift::OpenDrift;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{DriftEnd, DriftOf, InsertWith, Read, Set};
+use bronzeward_engine::ports::store::{
+    AnnouncementRow, DriftEnd, DriftOf, Insert, InsertWith, LastAnnouncement, Read, Set,
+};
 use bronzeward_words::id::MachineId;
 use diesel::prelude::*;
 
 use crate::convert::{Out, one};
-use crate::schema::drift_record;
+use crate::schema::{drift_record, work_announcement};
 use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::Encode;
 use crate::stored::{Stored, insert, stored, values};
@@ -17,6 +19,7 @@ stored!(OpenDrift in drift_record {
     revision: opened_revision,
     applied_digest,
     observed_digest,
+    shown_since,
     observation: observation_id,
     last_observation: last_observation_id,
     late_landing,
@@ -42,6 +45,7 @@ impl Set<MachineId, OpenDrift> for PgTx {
         let open = diesel::update(row.filter(drift_record::state.eq("open")));
         let seen = values!(drift_record {
             observed_digest: drift.observed_digest,
+            shown_since: drift.shown_since,
             last_observation_id: drift.last_observation,
             late_landing: drift.late_landing
         });
@@ -60,5 +64,30 @@ impl Set<MachineId, DriftEnd> for PgTx {
             closed_at: end.at
         });
         one(self.execute(open.set(closed)).await?)
+    }
+}
+
+stored!(AnnouncementRow in work_announcement {
+    act: act_id,
+    cluster: cluster_id,
+    expected_until,
+    reason,
+    by: (principal_id, role),
+    at,
+});
+
+impl<M: Access> Read<LastAnnouncement, AnnouncementRow> for PgRows<M> {
+    async fn read(&mut self, of: LastAnnouncement) -> Out<Option<AnnouncementRow>> {
+        let last = work_announcement::table
+            .filter(work_announcement::cluster_id.eq(of.0.raw()))
+            .order(work_announcement::at.desc())
+            .limit(1);
+        self.row(last.select(AnnouncementRow::COLUMNS)).await
+    }
+}
+
+impl Insert<AnnouncementRow> for PgTx {
+    async fn insert(&mut self, new: &AnnouncementRow) -> Out<()> {
+        insert!(self, work_announcement { [AnnouncementRow]: *new })
     }
 }

@@ -38,6 +38,7 @@ pub mod session;
 mod standing;
 pub mod store;
 mod stored;
+mod text_difference;
 pub mod time;
 mod timeline;
 pub mod tx;

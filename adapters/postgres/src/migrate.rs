@@ -85,6 +85,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0008_machine_names.sql"),
         published: None,
     },
+    Migration {
+        version: 9,
+        name: "drift_causes",
+        sql: include_str!("../../../migrations/0009_drift_causes.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

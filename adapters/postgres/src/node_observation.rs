@@ -26,8 +26,9 @@ use crate::page::begin;
 use crate::schema::{observation, observation_start};
 use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Decode, Encode};
-use crate::stored::spelling::{parts, spelled, texts};
+use crate::stored::spelling::{spelled, texts};
 use crate::stored::{Loaded, Stored, insert, loaded, stored};
+use crate::text_difference::DifferenceColumns;
 use crate::time::Stamp;
 
 /// How a stage that is not `running` is kept: the name a node gave it is the node's text.
@@ -40,13 +41,12 @@ spelled! {
     Health as (String, bool), |it| {
         (if it.running { "running" } else { OTHER_STAGE }.to_owned(), it.ready)
     }, |(stage, ready)| Some(Self { running: stage == "running", ready });
+    ConfigurationRead as (ConfigDigest, String, String), |it| {
+        (it.digest, it.resource_version.clone(), it.resource_created.clone())
+    }, |(digest, resource_version, resource_created)| {
+        Some(Self { digest, resource_version, resource_created, difference: None })
+    };
 }
-
-parts!(ConfigurationRead {
-    digest: ConfigDigest,
-    resource_version: String,
-    resource_created: String
-});
 
 stored!(Started in observation_start {
     id,
@@ -76,6 +76,7 @@ pub(crate) struct Completed {
     node: Option<(TalosNodeId, TalosClusterId)>,
     running_version: Option<RunningVersion>,
     configuration: Option<ConfigurationRead>,
+    how: DifferenceColumns,
     health: Option<Health>,
     unread: BTreeMap<String, String>,
 }
@@ -89,6 +90,7 @@ stored!(Completed in observation {
     node: (talos_node_id, talos_cluster_id),
     running_version,
     configuration: (configuration_digest, configuration_version, configuration_created),
+    how: [DifferenceColumns],
     health: (health_stage, health_ready),
     unread,
 });
@@ -102,6 +104,10 @@ type Joined = (Loaded<Started>, Loaded<Controller>, Loaded<Completed>);
 impl Decode<Joined> for Observation {
     fn decode((started, controller, own): Joined) -> Out<Self> {
         let own = Completed::decode(own)?;
+        let difference = own.how.difference();
+        let configuration = own
+            .configuration
+            .map(|read| ConfigurationRead { difference, ..read });
         let identity = own.node.map(|(node_id, talos_cluster)| NodeIdentity {
             smbios_uuid: own.smbios_uuid,
             node_id,
@@ -116,7 +122,7 @@ impl Decode<Joined> for Observation {
                 access_expires: own.access_expires,
                 identity: value(identity, own.unread.get("identity"))?,
                 running_version: value(own.running_version, own.unread.get("runningVersion"))?,
-                configuration: value(own.configuration, own.unread.get("configuration"))?,
+                configuration: value(configuration, own.unread.get("configuration"))?,
                 health: value(own.health, own.unread.get("health"))?,
             },
         })
@@ -269,6 +275,7 @@ impl Insert<Observation> for PgTx {
             running_version: values.running_version.value().cloned(),
             configuration: values.configuration.value().cloned(),
             health: values.health.value().copied(),
+            how: DifferenceColumns::of(new.difference()),
             unread: causes,
         };
         insert!(self, observation {

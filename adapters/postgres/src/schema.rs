@@ -322,6 +322,7 @@ diesel::table! {
         closed_revision -> Nullable<Int8>,
         opened_at -> Timestamptz,
         closed_at -> Nullable<Timestamptz>,
+        shown_since -> Timestamptz,
     }
 }
 
@@ -505,6 +506,10 @@ diesel::table! {
         unread -> Jsonb,
         recorded_at -> Timestamptz,
         access_expires -> Nullable<Timestamptz>,
+        differs_from -> Nullable<Bytea>,
+        drift_cause -> Nullable<Text>,
+        kubernetes_from -> Nullable<Text>,
+        kubernetes_to -> Nullable<Text>,
     }
 }
 
@@ -999,6 +1004,18 @@ diesel::table! {
     }
 }
 
+diesel::table! {
+    work_announcement (act_id) {
+        act_id -> Text,
+        cluster_id -> Text,
+        expected_until -> Timestamptz,
+        reason -> Text,
+        principal_id -> Text,
+        role -> Text,
+        at -> Timestamptz,
+    }
+}
+
 diesel::joinable!(accounting -> act (act_id));
 diesel::joinable!(accounting -> attempt (attempt_id));
 diesel::joinable!(accounting -> machine (machine_id));
@@ -1187,3 +1204,6 @@ diesel::joinable!(use_time_check -> machine (machine_id));
 diesel::joinable!(use_time_check -> operation (operation_id));
 diesel::joinable!(use_time_check -> plan (plan_id));
 diesel::joinable!(use_time_check -> recovery_epoch (epoch));
+diesel::joinable!(work_announcement -> act (act_id));
+diesel::joinable!(work_announcement -> cluster (cluster_id));
+diesel::joinable!(work_announcement -> principal (principal_id));

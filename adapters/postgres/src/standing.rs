@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use bronzeward_core::drift::{Cause, TextDifference};
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{DriftRecord, FreezeRecord, Seen, Standing, StandingReads};
@@ -16,15 +17,10 @@ use crate::schema::{
     scope_freeze,
 };
 use crate::store::{Access, PgRows};
-use crate::stored::spelling::parts;
-use crate::stored::{Stored, loaded};
+use crate::stored::raw::Decode;
+use crate::stored::{Loaded, Stored, loaded};
+use crate::text_difference::DifferenceColumns;
 use crate::time::Stamp;
-
-parts!(Seen {
-    observation: ObservationId,
-    digest: ConfigDigest,
-    at: DbTime
-});
 
 loaded!(DriftRecord in drift_record {
     opened: opened_revision,
@@ -32,7 +28,8 @@ loaded!(DriftRecord in drift_record {
     last_observation: last_observation_id,
     late_landing,
     at: opened_at,
-});
+} beside (cause: Option<Cause>));
+
 loaded!(FreezeRecord in scope_freeze { act: act_id, by: (principal_id, role), at, reason });
 
 /// Each machine's latest reading, by the index over beginnings, if it read no identity or was to
@@ -100,17 +97,39 @@ impl<M: Access> StandingReads for PgRows<M> {
                     observation::configuration_digest.assume_not_null(),
                     observation::recorded_at,
                 ),
+                DifferenceColumns::COLUMNS,
             ));
-        for (machine, seen) in self.rows::<(MachineId, Seen), _>(query).await? {
+        type Shown = (
+            MachineId,
+            (ObservationId, ConfigDigest, DbTime),
+            DifferenceColumns,
+        );
+        for (machine, (observation, digest, at), how) in self.rows::<Shown, _>(query).await? {
+            let spelling_of = how.difference().and_then(TextDifference::spelling_of);
+            let seen = Seen {
+                observation,
+                digest,
+                spelling_of,
+                at,
+            };
             found.entry(machine).or_default().observed = Some(seen);
         }
 
+        let last = observation::id.eq(drift_record::last_observation_id);
         let query = drift_record::table
+            .inner_join(observation::table.on(last))
             .filter(drift_record::machine_id.eq_any(of.clone()))
             .filter(drift_record::state.eq("open"))
-            .select((drift_record::machine_id, DriftRecord::COLUMNS));
-        for (machine, drift) in self.rows::<(MachineId, DriftRecord), _>(query).await? {
-            found.entry(machine).or_default().drift = Some(drift);
+            .select((
+                drift_record::machine_id,
+                (DriftRecord::COLUMNS, DifferenceColumns::COLUMNS),
+            ));
+        type Drifted = (String, (Loaded<DriftRecord>, Loaded<DifferenceColumns>));
+        let open: Vec<Drifted> = self.load(query).await?;
+        for (machine, (record, last)) in open {
+            let last = DifferenceColumns::decode(last)?.difference();
+            let drift = DriftRecord::decode((record, last.and_then(|last| last.cause)))?;
+            found.entry(id(&machine)?).or_default().drift = Some(drift);
         }
 
         let query = scope_freeze::table

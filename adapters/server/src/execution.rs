@@ -59,6 +59,7 @@ fn observing<R: Rules, D: Renderer + 'static>(
 pub fn recoverer<R: Rules, D: Renderer + 'static>(
     config: &Config,
     db: &Db<Real<R, D>>,
+    renderer: Option<&Arc<D>>,
 ) -> Result<Recoverer<Real<R, D>>, ServeError> {
     let eyes = match (&config.provider, &config.execution) {
         (Some(provider), Some(_)) => {
@@ -68,7 +69,7 @@ pub fn recoverer<R: Rules, D: Renderer + 'static>(
                 credential(provider, Identity::Metadata)?,
             );
             Some(Eyes {
-                observer: observing(Arc::clone(&executor), db),
+                observer: observing(Arc::clone(&executor), db).comparing(renderer.cloned()),
                 executor,
                 metadata: Arc::new(metadata),
                 alerts: Arc::new(LoggedAlerts),
@@ -98,7 +99,7 @@ pub fn controller<R: Rules, D: Renderer + 'static>(
     let executor = executor(provider)?;
     let parts = Parts {
         db: db.clone(),
-        observer: observing(Arc::clone(&executor), db),
+        observer: observing(Arc::clone(&executor), db).comparing(renderer.cloned()),
         executor,
         metadata: Arc::new(metadata),
         renderer: renderer.map(Arc::clone),
@@ -117,6 +118,7 @@ pub fn controller<R: Rules, D: Renderer + 'static>(
         lease: Span::from(lease),
         recovery_interval: execution.recovery_interval.0,
         drift_interval: execution.drift_interval.0,
+        drift_alert_delay: Span::from(execution.drift_alert_delay.0),
         settling: SETTLING,
     };
     Ok(Some(Controller::new(parts, settings)))

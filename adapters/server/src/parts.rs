@@ -129,11 +129,13 @@ impl AlertSink for LoggedAlerts {
                 machine,
                 observation,
                 late_landing,
+                cause,
             } => tracing::warn!(
                 event = "digest-mismatch",
                 %machine,
                 %observation,
                 late_landing = late_landing.map(|operation| operation.to_string()),
+                cause = cause.map(|cause| cause.word().as_str()),
                 "a machine holds a configuration that Applied does not describe"
             ),
             Alert::Dependency(alert) => crate::dependency::line(&alert),

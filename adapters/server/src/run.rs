@@ -178,7 +178,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
     if let Some(settings) = watching {
         crate::dependency::run(config, &db, settings, shutdown)?;
     }
-    let recoverer = crate::execution::recoverer(config, &db)?;
+    let recoverer = crate::execution::recoverer(config, &db, renderer.as_ref())?;
     let started = db.clone();
     let unready = crate::readiness::unready(pool, shutdown.clone(), move || started.start_mode());
     let humans = Arc::new(Humans(identity_provider(config, rules)?));

@@ -12,7 +12,8 @@ use std::time::Duration;
 
 use bronzeward_core::machine::Endpoint;
 use bronzeward_core::operation::attempt::ResponseClass;
-use bronzeward_engine::ports::node::{ApplyAnswer, NodeCode, NodeWriter, TalosAccess};
+use bronzeward_engine::ports::node::{ApplyAnswer, ApplyReply, NodeCode, NodeWriter, TalosAccess};
+use bronzeward_machineconfig::secret::Plaintext;
 use tokio::time::{Instant, timeout_at};
 
 use crate::classify::{Accepted, Ended, response_class};
@@ -53,7 +54,7 @@ impl<P: Send + 'static> NodeWriter for MutatingTalos<P> {
         endpoint: Endpoint,
         configuration: &[u8],
         deadline: Duration,
-    ) -> ApplyAnswer {
+    ) -> ApplyReply {
         let until = Instant::now() + deadline;
         let connected = timeout_at(
             until,
@@ -72,7 +73,7 @@ impl<P: Send + 'static> NodeWriter for MutatingTalos<P> {
     }
 }
 
-async fn send(connection: Connection, configuration: &[u8], until: Instant) -> ApplyAnswer {
+async fn send(connection: Connection, configuration: &[u8], until: Instant) -> ApplyReply {
     let mut client = MachineServiceClient::with_origin(connection.clone(), connection.origin())
         .max_decoding_message_size(MAX_MESSAGE_BYTES)
         .max_encoding_message_size(MAX_MESSAGE_BYTES);
@@ -90,13 +91,14 @@ async fn send(connection: Connection, configuration: &[u8], until: Instant) -> A
                     text: refusal.text(),
                 }),
                 code: NodeCode::grpc(refusal.code),
-            },
+            }
+            .into(),
             Outcome::Ours(code) => ours(code),
         },
     }
 }
 
-fn accepted(answer: &ApplyConfigurationResponse) -> ApplyAnswer {
+fn accepted(answer: &ApplyConfigurationResponse) -> ApplyReply {
     let class = response_class(&Ended::Accepted(Accepted {
         messages: answer.messages.len(),
         failed_node: answer
@@ -116,12 +118,18 @@ fn accepted(answer: &ApplyConfigurationResponse) -> ApplyAnswer {
         | ResponseClass::Answered
         | ResponseClass::Transport => NodeCode::MALFORMED,
     };
-    ApplyAnswer { class, code }
+    let warnings = answer.messages.iter().flat_map(|message| &message.warnings);
+    let warnings = warnings.map(|text| Plaintext::new(String::from_utf8_lossy(text).into_owned()));
+    ApplyReply {
+        answer: ApplyAnswer { class, code },
+        warnings: warnings.collect(),
+    }
 }
 
-fn ours(code: NodeCode) -> ApplyAnswer {
+fn ours(code: NodeCode) -> ApplyReply {
     ApplyAnswer {
         class: response_class(&Ended::Ours),
         code,
     }
+    .into()
 }

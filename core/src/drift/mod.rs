@@ -3,6 +3,11 @@
 //! A record is opened, extended or closed and an alert raised; nothing is frozen or applied
 //! because of drift alone.
 
+pub mod alert;
+mod difference;
+
+pub use difference::{Cause, TextDifference};
+
 use crate::node_observation::Observation;
 use crate::operation::attempt::Attempt;
 use crate::release::Applied;
@@ -49,6 +54,8 @@ pub struct OpenDrift {
     pub applied_digest: ConfigDigest,
     /// The digest last observed.
     pub observed_digest: ConfigDigest,
+    /// Since when every reading has shown that digest.
+    pub shown_since: DbTime,
     pub observation: ObservationId,
     pub last_observation: ObservationId,
     pub late_landing: Option<OperationId>,
@@ -78,7 +85,7 @@ pub struct AccountedOperation<'a> {
     pub attempts: &'a [Attempt],
 }
 
-/// What becomes of the record. Opening and extending raise an alert.
+/// What becomes of the record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
 pub enum Detection {
@@ -121,7 +128,7 @@ pub fn detect<R: Rules>(rules: &R, facts: &Facts<'_>) -> Detection {
     {
         return Detection::Nothing;
     }
-    let differs = observed != applied.digest;
+    let differs = !facts.observation.runs(applied.digest);
     let late_landing = late_landing(rules, facts, observed);
     match (facts.open, differs) {
         (open, false) if rules.holds(Rule::DriftReturns, open.is_none()) => Detection::Nothing,

@@ -25,6 +25,7 @@ fn open() -> OpenDrift {
         revision: TimelineRevision(4),
         applied_digest: ConfigDigest::of(BEFORE),
         observed_digest: ConfigDigest::of(b"x"),
+        shown_since: DbTime::from_seconds(0),
         observation: ObservationId::from_bits(1),
         last_observation: ObservationId::from_bits(1),
         late_landing: None,

@@ -4,6 +4,7 @@
 //! What we want, what we last saw and what we do not know are three types: an observation never
 //! fills an unread value with an older one. A cause is one of our own words and no text of a node.
 
+use crate::drift::TextDifference;
 use crate::fence::Generation;
 use crate::head::AssignmentAt;
 use crate::machine::{
@@ -172,6 +173,8 @@ pub struct ConfigurationRead {
     /// Starts at 1 again when the node reboots.
     pub resource_version: String,
     pub resource_created: String,
+    /// None where the text is that of Applied, or could not be compared with it.
+    pub difference: Option<TextDifference>,
 }
 
 /// A node's MachineStatus.

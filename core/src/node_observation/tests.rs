@@ -68,6 +68,7 @@ pub(crate) fn observation(purpose: Purpose, basis: i64, configuration: &[u8]) ->
             running_version: Read::Value(RunningVersion::parse("v1.13.6").unwrap()),
             configuration: Read::Value(ConfigurationRead {
                 digest: ConfigDigest::of(configuration),
+                difference: None,
                 resource_version: "1".into(),
                 resource_created: "2026-09-26T09:00:00Z".into(),
             }),

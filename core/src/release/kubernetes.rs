@@ -1,24 +1,6 @@
 //! The Kubernetes versions of a release's machines: how far they may be apart.
 
-/// A plain release, as `v1.36.2`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Version {
-    pub major: u32,
-    pub minor: u32,
-    pub patch: u32,
-}
-
-impl Version {
-    pub fn parse(text: &str) -> Option<Self> {
-        let mut parts = text.strip_prefix('v')?.split('.').map(str::parse::<u32>);
-        let version = Self {
-            major: parts.next()?.ok()?,
-            minor: parts.next()?.ok()?,
-            patch: parts.next()?.ok()?,
-        };
-        parts.next().is_none().then_some(version)
-    }
-}
+use bronzeward_words::talos::KubernetesVersion;
 
 /// A kubelet may be as many minors behind its API server, and not ahead of it.
 const SKEW: u32 = 3;
@@ -27,7 +9,7 @@ const SKEW: u32 = 3;
 /// are upgraded one after the other, so versions differ for days.
 pub fn too_old(versions: &[String]) -> Option<usize> {
     let minors = versions.iter().map(|text| {
-        let version = Version::parse(text)?;
+        let version = KubernetesVersion::parse(text)?;
         Some((version.major, version.minor))
     });
     let minors: Vec<_> = minors.enumerate().collect();

@@ -15,7 +15,7 @@ use bronzeward_words::id::{
     AssignmentRevisionId, DraftId, HeadId, ImportBaseRevisionId, MachineId, OperationId, ReleaseId,
 };
 use bronzeward_words::rules::{Rule, Rules};
-use bronzeward_words::talos::Contract;
+use bronzeward_words::talos::{Contract, KubernetesVersion};
 
 /// A release's renderer and contract record.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -30,7 +30,7 @@ impl RendererRecord {
     /// What a release says as a whole where its machines run several versions: the newest.
     pub fn newest<'a>(of: impl Iterator<Item = &'a Self>) -> Option<&'a Self> {
         of.max_by_key(|one| {
-            let kubernetes = kubernetes::Version::parse(&one.kubernetes_version);
+            let kubernetes = KubernetesVersion::parse(&one.kubernetes_version);
             (one.contract, kubernetes)
         })
     }

@@ -14,7 +14,7 @@ use crate::fence::Generation;
 use crate::machine::Endpoint;
 use crate::node_observation::{AccessVersion, Read, Unread};
 use crate::operation::OperationState;
-use crate::operation::attempt::ResponseClass;
+use crate::operation::attempt::{NodeWarnings, ResponseClass};
 use crate::operation::preflight::ArtifactCheck;
 use crate::principal::Signed;
 use crate::problem::Member;
@@ -155,6 +155,7 @@ entries! {
         attempt: AttemptId,
         class: ResponseClass,
         code: &'static str,
+        warnings: Option<NodeWarnings> as members::warnings,
     } [Moves, ChangesState, Outdates] of Some(*operation);
     OwnershipTransition {
         operation: OperationId,

@@ -84,6 +84,7 @@ acts! {
     IDENTITY_REVOKED = "identity-revoked" by RecoveryAdmin, humans_only;
     MACHINE_FROZEN = "machine-frozen" by Author | Publisher | Approver | RecoveryAdmin;
     MACHINE_UNFROZEN = "machine-unfrozen" by Approver, wakes(Dispatch);
+    WORK_ANNOUNCED = "work-announced" by Publisher | Approver;
     RECOVERY_ENTERED = "recovery-entered" by RecoveryAdmin, humans_only, wakes(Dispatch);
     RECOVERY_EXITED = "recovery-exited" by RecoveryAdmin, humans_only, wakes(Dispatch);
     SCOPES_ACCOUNTED = "scopes-accounted" by RecoveryAdmin, humans_only;

@@ -3,6 +3,7 @@
 mod acts;
 pub mod canonical;
 pub mod digest;
+mod drift;
 pub mod id;
 pub mod name;
 mod preflight;
@@ -12,6 +13,7 @@ mod timeline;
 mod words;
 
 pub use acts::{Action, Wake};
+pub use drift::{DriftCause, DriftWarningCode};
 pub use preflight::{PreflightCause, PreflightCheck};
 pub use timeline::{EventKind, JobEventKind, TimelineKind};
 pub use words::*;

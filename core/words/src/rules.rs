@@ -363,6 +363,14 @@ rules! {
     DriftOpensOnce: Decision, masked by OneOpenDrift;
     /// Without it a drift record stays open on a machine that is as it should be.
     DriftReturns: Decision;
+    /// Without it somebody's change counts as another spelling of Applied, and is overwritten unseen.
+    SpellingMeansApplied: Decision;
+    /// Without it work that was announced once keeps every later drift of its cluster from alerting.
+    AnnouncedWorkEnds: Decision;
+    /// Without it the apply after an adoption downgrades Kubernetes or brings an old authority back.
+    AdoptedValueKept: Decision;
+    /// Without it a secret that a node quotes in a warning is stored and served.
+    NodeWarningRedacted: Decision;
     /// Without it a landing after an accounting is reported as a stranger's change.
     LateLandingLinked: Decision;
     /// Without it an adoption is recorded on a reading older than its approval.

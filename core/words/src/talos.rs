@@ -1,4 +1,4 @@
-//! What Talos itself tells apart: its minor versions and the two types of machines.
+//! What Talos itself tells apart: its minors, releases of Kubernetes, and the two types of machines.
 
 use std::fmt;
 
@@ -40,6 +40,38 @@ impl Contract {
 impl fmt::Display for Contract {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "v{}.{}", self.major, self.minor)
+    }
+}
+
+/// A plain release of Kubernetes, as `v1.36.2`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct KubernetesVersion {
+    pub major: u32,
+    pub minor: u32,
+    pub patch: u32,
+}
+
+impl KubernetesVersion {
+    pub fn parse(text: &str) -> Option<Self> {
+        let mut parts = text.strip_prefix('v')?.split('.').map(str::parse::<u32>);
+        let version = Self {
+            major: parts.next()?.ok()?,
+            minor: parts.next()?.ok()?,
+            patch: parts.next()?.ok()?,
+        };
+        parts.next().is_none().then_some(version)
+    }
+
+    /// The release that an image's tag begins with.
+    pub fn of_image(image: &str) -> Option<Self> {
+        let (_, tag) = image.split('@').next()?.rsplit_once(':')?;
+        Self::parse(tag.split('-').next()?)
+    }
+}
+
+impl fmt::Display for KubernetesVersion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "v{}.{}.{}", self.major, self.minor, self.patch)
     }
 }
 

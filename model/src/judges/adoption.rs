@@ -11,16 +11,18 @@ use bronzeward_words::id::RevisionId;
 use bronzeward_words::talos::MachineType;
 
 use super::case::{Case, SEEN};
+use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::Change;
+use crate::ports::node::Nodes;
 use crate::server::PLANS;
 
-pub fn look(case: &Case<'_>) -> Verdict {
+pub fn look(case: &Case<'_>, nodes: &Nodes) -> Verdict {
     for change in case.changes {
         match change {
             Change::Adoption(changed) => {
                 if let Some(after) = &changed.after {
-                    adopted(case, after)?;
+                    adopted(case, nodes, after)?;
                 }
             }
             Change::Plan(changed) => {
@@ -53,7 +55,7 @@ fn before<'a>(case: &'a Case<'_>, binding: &Binding) -> Option<&'a MachineStateR
 
 const ADOPTED: &str = "an adoption rests on what the node last showed";
 
-fn adopted(case: &Case<'_>, new: &NewAdoption) -> Verdict {
+fn adopted(case: &Case<'_>, nodes: &Nodes, new: &NewAdoption) -> Verdict {
     let binding = &*new.binding;
     let said = |what: &str| format!("{}: {what}", binding.id);
     let Terms::Adopt(Adopt {
@@ -85,11 +87,13 @@ fn adopted(case: &Case<'_>, new: &NewAdoption) -> Verdict {
     let was = before(case, binding).and_then(|state| state.applied);
     let known = binding.drift.is_none()
         && was.is_some_and(|was| {
-            Some(ConfigDigest::from_bytes(was.digest)) == last.digest()
+            ConfigDigest::from_bytes(was.digest) == new.applied.digest
+                && shows(last, new.applied.digest)
                 && new.applied.release == was.release
         });
-    let imported = last.digest() == Some(import_base_digest);
-    if !(known || imported) || last.digest() != Some(new.applied.digest) {
+    let imported = last.digest() == Some(new.applied.digest)
+        && nodes.mean_the_same(new.applied.digest, import_base_digest);
+    if !(known || imported) {
         return violation(ADOPTED, said("another configuration"));
     }
     if !matches!(last.identity_mismatch(&binding.identity), Ok(None)) {

@@ -14,6 +14,7 @@ use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
+use super::spelling::shows;
 use super::{Verdict, dispatch, violation};
 use crate::change::Change;
 
@@ -197,14 +198,14 @@ impl End<'_> {
         let readings = self.readings().filter(|seen| seen.digest().is_some());
         let mut last: Vec<&Observation> = readings.collect();
         last.sort_by_key(|seen| seen.started.basis);
-        let before = Some(self.binding.pre_dispatch_digest);
+        let before = self.binding.pre_dispatch_digest;
         let shown = last.iter().any(|seen| {
             let purpose = seen.started.purpose;
             matches!(purpose, Purpose::Completion | Purpose::Recovery)
-                && seen.digest() == before
+                && shows(seen, before)
                 && self.is_this_machine(seen)
         });
-        let as_it_was = shown && last.last().is_some_and(|seen| seen.digest() == before);
+        let as_it_was = shown && last.last().is_some_and(|seen| shows(seen, before));
         if !as_it_was {
             return violation(SAFE, said("the node is not as it was"));
         }

@@ -12,6 +12,7 @@ use bronzeward_words::id::{ApprovalId, OperationId, PlanId};
 use bronzeward_words::{OperationKind, Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
+use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::Change;
 
@@ -347,7 +348,7 @@ fn evidence(case: &Case<'_>, binding: &Binding, attempt: &Attempt) -> Verdict {
     }
     let retry = attempt.number > 1;
     let digest = seen.digest();
-    let expected = digest == Some(binding.pre_dispatch_digest)
+    let expected = shows(seen, binding.pre_dispatch_digest)
         || (retry && digest == Some(binding.artifact_digest));
     if !expected {
         return violation(FRESH, said("another configuration"));

@@ -16,6 +16,7 @@ use bronzeward_words::id::{MachineId, ObservationId};
 use bronzeward_words::{OperationKind, Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
+use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
 use crate::store::authoring::Act;
@@ -80,11 +81,16 @@ fn drift(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
     if seen.digest() != Some(record.observed_digest) {
         return violation(RECORD, said("another digest than the reading's"));
     }
-    if seen
-        .digest()
-        .is_some_and(|digest| *digest.as_bytes() == applied.digest)
-    {
+    if shows(seen, ConfigDigest::from_bytes(applied.digest)) {
         return violation(RECORD, said("the machine shows Applied"));
+    }
+    let before = changed.before.as_ref().map(|before| before.drift);
+    let same = before.filter(|before| before.observed_digest == record.observed_digest);
+    if record.shown_since != same.map_or(seen.at, |before| before.shown_since) {
+        return violation(
+            RECORD,
+            said("since another time than its text was first read"),
+        );
     }
     if seen.started.baseline != Some(applied.baseline) {
         return violation(RECORD, said("the reading began under another baseline"));
@@ -294,7 +300,7 @@ fn refused(case: &Case<'_>, machine: MachineId, entry: &EntryRow) -> Verdict {
             && seen.started.controller.owner == by.owner
     });
     let last = own.max_by_key(|seen| seen.started.basis);
-    let other = last.filter(|seen| seen.digest() != Some(binding.pre_dispatch_digest));
+    let other = last.filter(|seen| !shows(seen, binding.pre_dispatch_digest));
     other.map_or(Ok(()), |seen| {
         left(case, seen, held(case, seen) || moved(case, seen))
     })
@@ -316,7 +322,7 @@ fn left(case: &Case<'_>, seen: &Observation, under_way: bool) -> Verdict {
     let of = drifts.range(SEEN, (machine, 0)..=(machine, i64::MAX));
     let open = of.filter(|(_, drift)| drift.closed.is_none());
     let open: Vec<ConfigDigest> = open.map(|(_, one)| one.drift.observed_digest).collect();
-    match *digest.as_bytes() == applied.digest {
+    match shows(seen, ConfigDigest::from_bytes(applied.digest)) {
         true if !open.is_empty() => violation(
             "a machine that shows Applied has no open drift",
             format!("{machine}"),

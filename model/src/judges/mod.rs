@@ -30,6 +30,7 @@ mod release;
 mod request;
 mod scope;
 mod sometimes;
+mod spelling;
 mod timeline;
 
 use crate::change::Outside;
@@ -137,7 +138,8 @@ impl Judges {
                     published::look(&case)?;
                     evidence::look(&case)?;
                     crate::judges::classification::look(&case)?;
-                    crate::judges::adoption::look(&case)?;
+                    spelling::look(&case, &state.outside.nodes)?;
+                    crate::judges::adoption::look(&case, &state.outside.nodes)?;
                     crate::judges::drift::look(&case)?;
                     self.dependencies.look(&case)?;
                     self.nodes.look(&case)?;

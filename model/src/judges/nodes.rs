@@ -11,6 +11,7 @@ use bronzeward_words::id::{AttemptId, ImportBaseRevisionId, MachineId};
 use bronzeward_words::{AppliedSource, OperationKind};
 
 use super::case::{Case, SEEN};
+use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::{Change, Outside};
 
@@ -216,7 +217,10 @@ impl Nodes {
             (false, Some(read)) => (read.started.endpoint, binding.created_at),
             (true, _) | (_, None) => (binding.route, operation.row.created_at),
         };
-        if !self.held_between(endpoint, digest, from, case.now) {
+        let text = read
+            .filter(|read| shows(read, digest))
+            .and_then(|read| read.digest());
+        if !self.held_between(endpoint, text.unwrap_or(digest), from, case.now) {
             let said = format!("{machine}: the node never held it");
             return violation("Applied is what the node held", said);
         }

@@ -41,6 +41,12 @@ const MAY: &[May] = &[
     ("machine-created", AUTHOR, true, false),
     ("endpoint-changed", AUTHOR, true, false),
     ("machine-renamed", AUTHOR, true, false),
+    (
+        "work-announced",
+        &[Role::Publisher, Role::Approver],
+        false,
+        true,
+    ),
     ("machine-decommissioned", RECOVERY, true, false),
     ("draft-created", AUTHOR, false, false),
     ("draft-updated", AUTHOR, false, false),

@@ -47,6 +47,7 @@ pub const SOMETIMES: &[&str] = &[
     "an identity revoked",
     "an endpoint changed",
     "an observation of nothing",
+    "another spelling of Applied",
     "a recovery observation",
     "an approval revoked",
     "a plan cancelled",
@@ -285,6 +286,9 @@ pub fn look(case: &Case<'_>, seen: &mut Seen) {
                 };
                 if after.digest().is_none() {
                     seen.show("an observation of nothing");
+                }
+                if super::spelling::spelled(after).is_some() {
+                    seen.show("another spelling of Applied");
                 }
                 if after.started.purpose == Purpose::Recovery {
                     seen.show("a recovery observation");

@@ -14,6 +14,7 @@ use bronzeward_words::Purpose;
 use super::stage::{ADMIN, PUBLISHER, Stage, Step};
 use super::steps::Subject;
 use super::{Witness, rows};
+use crate::ports::node::respell;
 use crate::seed::End;
 use crate::server::{SETTLE_FLOOR, Server};
 
@@ -110,6 +111,19 @@ fn landed_late(stage: &mut Stage) -> Step {
     stage.detect(&desk, machine)
 }
 
+/// Another spelling is read and lets the plan commit; a change by hand is read after it.
+fn respelled(stage: &mut Stage) -> Step {
+    let server = stage.server()?;
+    let subject = stage.subject()?;
+    respell(&mut stage.sim.state(), subject.binding.route);
+    stage.detect(&server, subject.machine)?;
+    let evidence = stage.gather(&server, &subject, None)?;
+    let owned = stage.commit(&server, subject.plan, &evidence)?;
+    owned.ok_or_else(|| End::Error("a spelling held a plan back".to_owned()))?;
+    stage.edit_by_hand(&subject)?;
+    stage.detect(&server, subject.machine)
+}
+
 const DIALLED: &str = "dials a node";
 const READ: &str = "reads a node's health";
 const RECORD: &str = "a drift record says what a machine last showed";
@@ -128,6 +142,8 @@ pub const WITNESSES: &[Witness] = rows! {
         |stage| detected(stage, true, DIALLED, already_open);
     "landed after it was accounted for", [LateLandingLinked],
         "a late landing is linked to its operation", landed_late;
+    "a change taken for a spelling", [SpellingMeansApplied], "another spelling means the same",
+        respelled;
     "it shows Applied again", [DriftReturns], "a machine that shows Applied has no open drift",
         |stage| detected(stage, false, DIALLED, already_open);
 };

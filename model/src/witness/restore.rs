@@ -191,7 +191,10 @@ impl Stage {
         Ok(self.begin(server.id, async move {
             let access = TalosAccess::new(Vec::new(), Vec::new(), Vec::new());
             let text = artifact.expose().as_bytes();
-            writer.apply(permit, &access, route, text, deadline).await
+            writer
+                .apply(permit, &access, route, text, deadline)
+                .await
+                .answer
         }))
     }
 

@@ -8,6 +8,7 @@ use bronzeward_core::operation::OperationState;
 use bronzeward_core::operation::preflight::ArtifactCheck;
 use bronzeward_core::plan::Binding;
 use bronzeward_core::revision::TimelineRevision;
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::node_observation::Wanted;
 use bronzeward_engine::operation::attempt::record_attempt;
 use bronzeward_engine::operation::check::{Checked, record_check};
@@ -330,6 +331,7 @@ impl Stage {
             revision: opened,
             applied_digest: subject.binding.pre_dispatch_digest,
             observed_digest: subject.binding.artifact_digest,
+            shown_since: DbTime::from_seconds(0),
             observation,
             last_observation: observation,
             late_landing: None,

@@ -9,6 +9,7 @@ use bronzeward_core::node_observation::Observation;
 use bronzeward_core::operation::attempt::Attempt;
 use bronzeward_core::release::Applied;
 use bronzeward_core::revision::{BaselineRevision, TimelineRevision};
+use bronzeward_core::time::DbTime;
 use bronzeward_without::Without;
 use bronzeward_words::AppliedSource;
 use bronzeward_words::Purpose;
@@ -367,6 +368,7 @@ impl<R: Rules> World<R> {
                     revision: TimelineRevision(entry as i64),
                     applied_digest: applied,
                     observed_digest: observed,
+                    shown_since: DbTime::from_seconds(0),
                     observation: reading.started.id,
                     last_observation: reading.started.id,
                     late_landing,

@@ -147,6 +147,7 @@ pub fn observation(
 ) -> Observation {
     let configuration = configuration.map(|bytes| ConfigurationRead {
         digest: ConfigDigest::of(bytes),
+        difference: None,
         resource_version: "1".into(),
         resource_created: "2026-01-01T00:00:00Z".into(),
     });

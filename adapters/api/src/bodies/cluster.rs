@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::Page;
+use crate::bodies::drift::AnnouncedWork;
 use crate::json::Checked;
 use crate::routes::{ORDER, endpoints};
 use crate::value::{Text, Timestamp, form};
@@ -72,6 +73,9 @@ pub struct Cluster {
     /// list does not have it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub talos_access_expires_at: Option<Timestamp>,
+    /// While it lasts. A list does not have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub announced_work: Option<AnnouncedWork>,
 }
 
 endpoints! { routes:

@@ -3,10 +3,12 @@
 use bronzeward_words::Platform;
 use bronzeward_words::Purpose;
 use bronzeward_words::{Action, AppliedSource};
+use bronzeward_words::{DriftCause, PlanKind};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::{Acting, Page};
+use crate::bodies::drift::KubernetesUpgrade;
 use crate::bodies::plan::WaitingFor;
 use crate::bodies::timeline::TimelinePage;
 use crate::json::{BodyError, Checked};
@@ -80,9 +82,13 @@ pub struct Applied {
 /// The latest observation that read a configuration, and the release among Applied
 /// and Desired whose artifact it matched.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct Observed {
     pub observation: ObservationId,
     pub release: Option<ReleaseId>,
+    /// The text meant what Applied did, in another spelling. That is no drift.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub text_differs: Option<bool>,
     pub at: Timestamp,
 }
 
@@ -93,6 +99,14 @@ pub struct OpenDrift {
     pub observation: ObservationId,
     pub last_observation: ObservationId,
     pub late_landing: Option<OperationId>,
+    /// Absent until the text that was last read has been compared with Applied.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<DriftCause>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kubernetes: Option<KubernetesUpgrade>,
+    /// The kind of plan to end the drift with, where its cause says so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recommended: Option<PlanKind>,
 }
 
 /// The recovery state of a machine's scope.

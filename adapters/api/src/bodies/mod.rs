@@ -10,6 +10,7 @@ pub mod cluster;
 pub mod common;
 pub mod dependency;
 pub mod draft;
+pub mod drift;
 pub mod head;
 pub mod identity;
 pub mod ingestion;

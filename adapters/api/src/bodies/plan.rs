@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::bodies::cluster::Contract;
 use crate::bodies::common::{Acting, Page};
+use crate::bodies::drift::DriftWarning;
 use crate::json::{BodyError, Checked};
 use crate::routes::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, Parameter, Start, endpoints};
 use crate::value::{Text, Timestamp, Whole, form};
@@ -205,6 +206,8 @@ pub struct PlanEvidence {
     /// The machine shows a configuration that nobody has seen, and the plan overwrites it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unseen_overwrite: Option<bool>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub drift_warning: Option<DriftWarning>,
     pub validation: Validation,
     pub dry_run: DryRun,
 }

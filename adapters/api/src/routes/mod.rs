@@ -30,6 +30,7 @@ table! {
     server::probes,
     cluster::routes,
     machine::routes,
+    drift::routes,
     head::routes,
     draft::routes,
     ingestion::routes,

@@ -75,6 +75,7 @@ POST /api/v1/drafts/{}/renewals a m
 POST /api/v1/drafts/{}/publications p m
 POST /api/v1/releases/{}/continuations A h
 POST /api/v1/plans p .
+POST /api/v1/clusters/{}/work-announcements p,A .
 POST /api/v1/plans/{}/cancellations p,A,r .
 POST /api/v1/plans/{}/approvals A h
 POST /api/v1/approvals/{}/revocations A,r .

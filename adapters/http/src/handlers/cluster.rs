@@ -3,6 +3,7 @@
 use bronzeward_api::bodies::cluster::{Cluster, ClusterStatus};
 use bronzeward_api::routes;
 use bronzeward_core::machine::TalosClusterId;
+use bronzeward_engine::drift::announcement::announced;
 use bronzeward_engine::machine::ClusterInput;
 use bronzeward_engine::ports::store::{
     AllClusters, ClusterRow, List, ObservationReads, Read, StoreError,
@@ -24,6 +25,7 @@ fn body(row: &ClusterRow) -> Result<Cluster, Refused> {
         status: ClusterStatus::Active,
         created_at: wire::time(row.created_at),
         talos_access_expires_at: None,
+        announced_work: None,
     })
 }
 
@@ -59,12 +61,14 @@ pub async fn read<W: World>(
     let (mut snapshot, _) = call.read().await?;
     let found = async {
         let row = snapshot.read(id).await?;
-        Ok::<_, StoreError>((row, snapshot.access_expires(id).await?))
+        let work = announced(&mut snapshot, id).await?;
+        Ok::<_, StoreError>((row, work, snapshot.access_expires(id).await?))
     };
     let found = found.await;
-    let (row, expires) = closing(snapshot, found).await?;
+    let (row, work, expires) = closing(snapshot, found).await?;
     let mut cluster = body(&row.ok_or_else(missing)?)?;
     cluster.talos_access_expires_at = expires.map(wire::time);
+    cluster.announced_work = work.as_ref().map(super::drift::work);
     Ok(ok(&cluster))
 }
 

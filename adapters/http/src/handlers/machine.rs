@@ -1,7 +1,7 @@
 //! Machines, their endpoint and their timeline.
 
 use bronzeward_api::bodies::machine::{
-    Applied, Hardware, Machine, MachineFreeze, Observed, OpenDrift, ScopeState as WireScope,
+    Applied, Hardware, Machine, MachineFreeze, Observed, ScopeState as WireScope,
 };
 use bronzeward_api::bodies::timeline::{TimelineEntry, TimelinePage};
 use bronzeward_api::routes::{self, Endpoint as Route};
@@ -55,25 +55,14 @@ fn artifact(
     Ok(Some((release, *digest)))
 }
 
-fn drift(standing: &Standing) -> Result<Option<OpenDrift>, Refused> {
-    let Some(open) = &standing.drift else {
-        return Ok(None);
-    };
-    Ok(Some(OpenDrift {
-        revision: wire::count(open.opened.0),
-        observation: open.observation,
-        last_observation: open.last_observation,
-        late_landing: open.late_landing,
-    }))
-}
-
 pub(super) fn body(row: &MachineRow, standing: &Standing) -> Result<Machine, Refused> {
     let held = applied(row);
     let desired = artifact(row.state.desired, standing)?;
     let of_applied = artifact(held.map(|held| held.release), standing)?;
     let observed = standing.observed.map(|seen| Observed {
         observation: seen.observation,
-        release: observed_release(seen.digest, of_applied, desired),
+        release: observed_release(seen.spelling_of.unwrap_or(seen.digest), of_applied, desired),
+        text_differs: seen.spelling_of.map(|_| true),
         at: wire::time(seen.at),
     });
     let (uuid, node) = match &row.key {
@@ -108,7 +97,7 @@ pub(super) fn body(row: &MachineRow, standing: &Standing) -> Result<Machine, Ref
         }),
         waiting_for: None,
         scope_state: scope(&row.scope),
-        open_drift: drift(standing)?,
+        open_drift: standing.drift.as_ref().map(super::drift::open),
         created_at: wire::time(row.created_at),
     })
 }

@@ -8,6 +8,7 @@ mod cluster;
 mod dependency;
 mod draft;
 mod draft_entry;
+mod drift;
 mod event;
 mod head;
 mod identity;
@@ -79,6 +80,7 @@ served! {
     PublishDraft => publication::create,
     ListReleases => release::list,
     ReadRelease => release::read,
+    AnnounceWork => drift::announce,
     ContinueRelease => release::go_on,
     ReadReleaseReview => release::review,
     PutDraftFragment => draft_entry::put_fragment,

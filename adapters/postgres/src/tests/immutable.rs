@@ -7,7 +7,7 @@ use super::support::{self, id};
 use tokio_postgres::Client;
 
 /// Rows of these are inserted and never changed.
-const IMMUTABLE: [&str; 45] = [
+const IMMUTABLE: [&str; 46] = [
     "accounting",
     "act",
     "adoption_record",
@@ -53,6 +53,7 @@ const IMMUTABLE: [&str; 45] = [
     "scope_unfreeze",
     "timeline_event",
     "use_time_check",
+    "work_announcement",
 ];
 
 /// These change in place and are never deleted from.

@@ -12,7 +12,7 @@ use bronzeward_core::machine::Endpoint;
 use bronzeward_core::recovery::epoch::ProcessEpoch;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::node::{
-    ApplyAnswer, Asked, NodeObservation, NodeReader, NodeWriter, NotUsable, ReadLimits, TalosAccess,
+    ApplyReply, Asked, NodeObservation, NodeReader, NodeWriter, NotUsable, ReadLimits, TalosAccess,
 };
 use bronzeward_engine::ports::provider::{
     self, Ciphertext, CompilerSecrets, Creation, DependencyMetadata, ExecutorSecrets, Failure,
@@ -210,7 +210,7 @@ impl NodeWriter for Nobody {
         _: Endpoint,
         _: &[u8],
         _: Duration,
-    ) -> ApplyAnswer {
+    ) -> ApplyReply {
         match *self {}
     }
 }

@@ -99,6 +99,8 @@ pub struct Execution {
     pub recovery_interval: Lasting,
     #[serde(default = "default_drift_interval")]
     pub drift_interval: Lasting,
+    #[serde(default = "default_drift_alert_delay")]
+    pub drift_alert_delay: Lasting,
     #[serde(default)]
     pub plan_defaults: PlanDefaults,
 }
@@ -119,6 +121,10 @@ fn default_execution_lease() -> Lasting {
 
 fn default_recovery_interval() -> Lasting {
     Lasting(Duration::from_secs(15))
+}
+
+fn default_drift_alert_delay() -> Lasting {
+    Lasting(Duration::from_secs(120))
 }
 
 fn default_drift_interval() -> Lasting {

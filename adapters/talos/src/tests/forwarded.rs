@@ -77,6 +77,7 @@ impl Behind {
         MutatingTalos::new()
             .apply(Permit, &access, self.endpoint, text.as_bytes(), DEADLINE)
             .await
+            .answer
     }
 }
 

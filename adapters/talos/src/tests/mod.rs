@@ -107,6 +107,7 @@ impl Machine {
                 deadline,
             )
             .await
+            .answer
     }
 
     async fn count(&self, counter: &str) -> u64 {

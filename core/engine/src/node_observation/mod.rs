@@ -106,6 +106,7 @@ pub struct Observer<W: World> {
     executor: Arc<W::Executor>,
     reader: Arc<W::Reader>,
     limits: ReadLimits,
+    renderer: Option<Arc<W::Renderer>>,
 }
 
 impl<W: World> Clone for Observer<W> {
@@ -115,6 +116,7 @@ impl<W: World> Clone for Observer<W> {
             executor: Arc::clone(&self.executor),
             reader: Arc::clone(&self.reader),
             limits: self.limits,
+            renderer: self.renderer.clone(),
         }
     }
 }
@@ -131,7 +133,14 @@ impl<W: World> Observer<W> {
             executor,
             reader,
             limits,
+            renderer: None,
         }
+    }
+
+    /// With a renderer that says what a text means. Without one, every other byte is drift.
+    #[must_use]
+    pub fn comparing(self, renderer: Option<Arc<W::Renderer>>) -> Self {
+        Self { renderer, ..self }
     }
 
     /// The whole of it: begin, read the access, read the node, record. The access is given
@@ -342,7 +351,13 @@ impl<W: World> Observer<W> {
     async fn dial(&self, started: &Started, accessed: &Accessed, asked: Asked) -> NodeObservation {
         let (access, limits) = (&accessed.access, self.limits);
         let reading = self.reader.observe(access, started.endpoint, asked, limits);
-        let seen = reading.await;
+        let mut seen = reading.await;
+        if let Some(renderer) = self.renderer.as_deref() {
+            Box::pin(drift::difference::note(
+                &self.db, renderer, started, &mut seen,
+            ))
+            .await;
+        }
         // It does something once for a machine, and every reading would have room for it.
         Box::pin(take_hostname(&self.db, started.machine, &seen)).await;
         seen

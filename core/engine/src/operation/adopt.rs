@@ -13,6 +13,7 @@ use bronzeward_words::{PreflightCause, Purpose};
 
 use super::gather::not_observed;
 use super::{Controller, Stop, class};
+use crate::drift::difference::empty_members;
 use crate::node_observation::Wanted;
 use crate::operation::adoption::{
     AdoptionRefused, Compared, end_refused, record_adoption, record_refusal,
@@ -63,7 +64,7 @@ impl<W: World> Controller<W> {
                 let db = &self.parts.db;
                 let recorded = record_refusal(db, plan, machine, &refused, compared).await;
                 let recorded = recorded.map_err(|failure| Stop::Later(class(&failure)))?;
-                self.raise(recorded.into_inner());
+                self.raise(recorded.into_inner()).await;
                 tell(binding, &refused);
                 // Everything else that refuses may hold later.
                 let for_good = refused.failed == [PreflightCause::AnotherConfiguration];
@@ -108,7 +109,6 @@ impl<W: World> Controller<W> {
                 return Err(Stop::Later("the renderer gave no answer"));
             }
         };
-        drop(text);
         let digest = ConfigDigest::of(encoded.expose().as_bytes());
         compared.encoded = Some(digest);
         let unread = |_| Stop::Later("the database was lost");
@@ -120,7 +120,16 @@ impl<W: World> Controller<W> {
         };
         if base.canonical_digest.map(ConfigDigest::from_bytes) != Some(digest) {
             compared.places = self.places(&**renderer, base.canonical, &encoded).await?;
+            return Ok(Some(compared));
         }
+        // Artifacts get the import's empty members, and a node with other ones would take none.
+        let silent = |_| Stop::Later("the renderer gave no answer");
+        let imported = empty_members(&**renderer, &Plaintext::new(base.document)).await;
+        let shown = empty_members(&**renderer, &text).await.map_err(silent)?;
+        let minor = observation.values.running_version.value();
+        let minor = minor.map(|running| running.contract);
+        compared.places = imported.map_err(silent)?.differences(&shown, minor);
+        compared.encoded = compared.places.is_empty().then_some(digest);
         Ok(Some(compared))
     }
 

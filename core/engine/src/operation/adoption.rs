@@ -62,7 +62,8 @@ impl Refusal for AdoptionRefused {}
 #[derive(Clone, Debug)]
 pub struct Compared {
     pub observation: ObservationId,
-    /// Of the machinery's own encoding; none where the machinery does not load it.
+    /// Of the machinery's own encoding; none where the machinery does not load it, or leaves out
+    /// what differs.
     pub encoded: Option<ConfigDigest>,
     /// The places of the import that differ.
     pub places: Vec<ShownPath>,

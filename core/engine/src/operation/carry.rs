@@ -13,18 +13,18 @@ use bronzeward_words::Purpose;
 use bronzeward_words::id::MachineId;
 
 use super::gather::{Gathered, Ready, not_observed};
-use super::{Controller, Parts, Stop};
+use super::{Controller, Parts, Stop, warnings};
 use crate::lease::leased;
 use crate::node_observation::Wanted;
 use crate::operation::attempt::record_attempt;
 use crate::operation::commitment::commit;
 use crate::operation::lease::{beat, extend};
 use crate::operation::refusal::{record_not_admitted, tell};
-use crate::operation::response::record_response;
+use crate::operation::response::{Heard, record_response};
 use crate::operation::scene::{Evidence, Owned, Refused, whole};
 use crate::operation::takeover::take_over_lapsed;
 use crate::operation::verdict::{Judged, judge};
-use crate::ports::node::{ApplyAnswer, Asked, NodeWriter};
+use crate::ports::node::{ApplyReply, Asked, NodeWriter};
 use crate::ports::store::{Read, Snapshot, Store, StoreError};
 use crate::ports::{Notifier, Timer, Wake};
 use crate::rows::OperationRow;
@@ -75,7 +75,7 @@ impl<W: World> Controller<W> {
         };
         let db = &self.parts.db;
         let alert = record_not_admitted(db, binding.id, owned, evidence, &refused).await?;
-        self.raise(alert);
+        self.raise(alert).await;
         tell(binding, &refused);
         match refused.superseded() {
             true => Err(Stop::Superseded),
@@ -209,7 +209,7 @@ impl<W: World> Controller<W> {
 
     async fn judge(&self, owned: &Owned) -> Result<Judged, Stop> {
         let judged = judge(&self.parts.db, owned).await?;
-        self.raise(judged.alert.clone());
+        self.raise(judged.alert.clone()).await;
         if judged.state.is_terminal() {
             tracing::info!(
                 event = "operation-ended",
@@ -246,7 +246,8 @@ impl<W: World> Controller<W> {
         let Some(ready) = gathered.ready else {
             return Err(Stop::Later("the evidence holds no artifact"));
         };
-        let answer = self.send(permit, &ready).await;
+        let ApplyReply { answer, warnings } = self.send(permit, &ready).await;
+        let warnings = warnings::redacted(&self.parts.db, binding, &ready.artifact, warnings).await;
         drop(ready);
         crate::talos_access::tell_applied(binding.cluster, owned.operation, answer.class);
         tracing::info!(
@@ -257,11 +258,11 @@ impl<W: World> Controller<W> {
             code = answer.code.as_str(),
             "a request was answered, or its wait ended"
         );
-        self.answered(owned, id, answer).await
+        self.answered(owned, id, Heard { answer, warnings }).await
     }
 
     /// Sends the one request of a committed attempt, waiting until its recorded deadline.
-    async fn send(&self, permit: Permit, ready: &Ready) -> ApplyAnswer {
+    async fn send(&self, permit: Permit, ready: &Ready) -> ApplyReply {
         let attempt = permit.get().attempt();
         let (route, deadline, recorded) = (attempt.route, attempt.transport_deadline, attempt.at);
         // Where the time cannot be read the whole wait is left: a recorded attempt is sent.
@@ -286,10 +287,10 @@ impl<W: World> Controller<W> {
         &self,
         owned: &Owned,
         attempt: bronzeward_words::id::AttemptId,
-        answer: ApplyAnswer,
+        heard: Heard,
     ) -> Result<(), Stop> {
         loop {
-            match record_response(&self.parts.db, owned, attempt, answer).await {
+            match record_response(&self.parts.db, owned, attempt, heard.clone()).await {
                 Ok(_) => return Ok(()),
                 Err(Failure::Unavailable | Failure::Unknown) => {
                     self.parts.timer.sleep(self.settings.settling).await;

@@ -7,13 +7,15 @@
 use bronzeward_core::drift::due;
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_words::Purpose;
-use bronzeward_words::id::MachineId;
+use bronzeward_words::id::{MachineId, ObservationId};
 
-use crate::node_observation::Wanted;
+use crate::drift::alert;
+use crate::node_observation::{Detected, Wanted};
 use crate::operation::gather::not_observed;
 use crate::operation::{Controller, Stop};
 use crate::ports::node::Asked;
-use crate::ports::store::{Snapshot, StoreError};
+use crate::ports::store::{Snapshot, Store, StoreError};
+use crate::ports::{Alert, AlertSink};
 use crate::world::World;
 
 /// How many machines one pass reads at most.
@@ -40,7 +42,35 @@ impl<W: World> Controller<W> {
         let id = self.parts.db.mint();
         let wanted = Wanted::of_machine(id, machine, Purpose::Drift, Asked::EVERYTHING);
         let detected = self.parts.observer.detect(&wanted).await;
-        self.raise(detected.map_err(not_observed)?.alert);
+        let Detected {
+            observation, alert, ..
+        } = detected.map_err(not_observed)?;
+        match observation.digest() {
+            Some(_) => self.raise(alert).await,
+            None => {
+                let due = self.alert_after(observation.started.id).await;
+                let due = due.map_err(|_| Stop::Later("the database was lost"))?;
+                due.into_iter().for_each(|due| self.parts.alerts.raise(due));
+            }
+        }
         Ok(())
+    }
+
+    /// Raises an alert, one of drift when it is due or where that cannot be found out.
+    pub(super) async fn raise(&self, mut alert: Option<Alert>) {
+        if let Some(Alert::DigestMismatch { observation, .. }) = alert {
+            alert = self.alert_after(observation).await.unwrap_or(alert);
+        }
+        if let Some(alert) = alert {
+            self.parts.alerts.raise(alert);
+        }
+    }
+
+    async fn alert_after(&self, reading: ObservationId) -> Result<Option<Alert>, StoreError> {
+        let (db, delay) = (&self.parts.db, self.settings.drift_alert_delay);
+        let mut snapshot = db.store().snapshot().await?;
+        let due = Box::pin(alert::due(db.rules(), &mut snapshot, delay, reading)).await;
+        snapshot.close().await;
+        due
     }
 }

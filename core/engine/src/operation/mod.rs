@@ -22,6 +22,7 @@ pub mod response;
 pub mod scene;
 pub mod takeover;
 pub mod verdict;
+mod warnings;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
@@ -37,7 +38,7 @@ use futures::future::join;
 use crate::ingestion::unless;
 use crate::node_observation::Observer;
 use crate::operation::scene::Refused;
-use crate::ports::{Alert, AlertSink, Notifier, Tasks, Wake};
+use crate::ports::{Notifier, Tasks, Wake};
 use crate::tx::Failure;
 use crate::world::{Db, World};
 
@@ -57,6 +58,8 @@ pub struct Settings {
     pub recovery_interval: Duration,
     /// How often a machine is read for drift; up to a tenth more, its own.
     pub drift_interval: Duration,
+    /// How long a machine must have shown one text before its drift alerts.
+    pub drift_alert_delay: Span,
     /// How long an accepted configuration is left to settle before the second look; each
     /// further pause is twice as long, up to the recovery interval.
     pub settling: Duration,
@@ -293,12 +296,6 @@ impl<W: World> Controller<W> {
         // A panic while it was held leaves a set that costs a look at most.
         self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
-
-    fn raise(&self, alert: Option<Alert>) {
-        if let Some(alert) = alert {
-            self.parts.alerts.raise(alert);
-        }
-    }
 }
 
 #[cfg(test)]
@@ -313,6 +310,7 @@ mod tests {
             lease: Span::seconds(30),
             recovery_interval: Duration::from_secs(15),
             drift_interval: Duration::from_secs(300),
+            drift_alert_delay: Span::seconds(120),
             settling: Duration::from_secs(1),
         };
         let now = DbTime::from_seconds(100);

@@ -1,6 +1,6 @@
 //! The record of an answer, by the owner that sent the request.
 
-use bronzeward_core::operation::attempt::Response;
+use bronzeward_core::operation::attempt::{NodeWarnings, Response};
 use bronzeward_core::operation::{AfterResponse, Operation, OperationState};
 use bronzeward_core::timeline::Data;
 use bronzeward_words::id::AttemptId;
@@ -13,14 +13,29 @@ use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 
+/// What is recorded of a node's reply.
+#[derive(Clone, Debug)]
+pub struct Heard {
+    pub answer: ApplyAnswer,
+    pub warnings: Option<NodeWarnings>,
+}
+
+impl From<ApplyAnswer> for Heard {
+    fn from(answer: ApplyAnswer) -> Self {
+        let warnings = None;
+        Self { answer, warnings }
+    }
+}
+
 /// Records the answer to the attempt under way and moves the operation by it. A superseded
 /// owner's answer is refused: it stays unrecorded.
 pub async fn record_response<W: World>(
     db: &Db<W>,
     owned: &Owned,
     id: AttemptId,
-    answer: ApplyAnswer,
+    heard: impl Into<Heard>,
 ) -> Result<OperationState, Failure<Refused>> {
+    let Heard { answer, warnings } = heard.into();
     let rules = db.rules();
     let committed = transact(db.store(), Kind::Job, async |tx| {
         let (tx, installation) = tx.lock_installation(LockMode::Share).await?;
@@ -70,6 +85,7 @@ pub async fn record_response<W: World>(
             attempt: id,
             class: response.class,
             code: response.code,
+            warnings: warnings.clone(),
         };
         log.append(&data).await?;
         log.append(&Data::OperationState {

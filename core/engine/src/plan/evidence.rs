@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use bronzeward_core::problem::{Member, Problem};
 use bronzeward_machineconfig::changes::effect;
 use bronzeward_machineconfig::changes::effect::{Around, Effect};
+use bronzeward_machineconfig::changes::empty::EmptyMembers;
 use bronzeward_machineconfig::changes::reason::{Reason, TextId, reason};
 use bronzeward_machineconfig::changes::values::{Equal, as_shown};
 use bronzeward_machineconfig::changes::{Change, Leaf, compare};
@@ -111,6 +112,13 @@ async fn compared<R: Rules, N: Renderer>(
     let (Some(mut before), Some(mut after)) = (before, tree(renderer, output).await?) else {
         return Ok(None);
     };
+    // The encoding of an import lacks the empty members that the machine and the release have.
+    if let Some(file) = &sides.rewritten
+        && let Some(file) = parsed(renderer, &file.document).await?
+    {
+        let kept = EmptyMembers::of(&file).shared_with(&EmptyMembers::of(&after));
+        before = kept.added_to(&before).unwrap_or(before);
+    }
     let equal = Equal::among(&sides.references, &after);
     equal.settle(&mut before);
     let settled = equal.settle(&mut after);

@@ -31,6 +31,7 @@ use bronzeward_words::id::{ClusterId, ImportBaseRevisionId, MachineId, PlanId, R
 use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{AppliedSource, PlanKind};
 
+use crate::drift;
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
 use crate::ports::store::{
@@ -174,11 +175,14 @@ impl<W: World> Planner<'_, W> {
                 )?;
                 let evidence =
                     evidence(input, &machine, &release, &covered, prepared, drifted, bare)?;
+                let cause = drift::cause(open.rows(), input.machine).await?;
                 let epoch = installation.epoch;
                 let mut acting = self.requests.acting(open, admitted, epoch, &act).await?;
                 let Decided { by, at, .. } = acting.decided;
                 let plan = terms.bind(id, by, epoch, machine.timeline.next(), at);
                 let binding = plan.binding().clone();
+                let (kind, shown) = (binding.terms.kind(), prepared.map(|it| &it.difference));
+                let evidence = drift::plan::warned(&rules, kind, cause, shown, evidence)?;
                 let base = covered.facts.import_base;
                 let rows = acting.rows();
                 rows.insert(&PlanRecord {

@@ -3,6 +3,7 @@
 use std::future::Future;
 use std::time::Duration;
 
+use bronzeward_core::drift::Cause;
 pub use bronzeward_words::Wake;
 use bronzeward_words::id::{MachineId, ObservationId, OperationId};
 
@@ -41,6 +42,7 @@ pub enum Alert {
         machine: MachineId,
         observation: ObservationId,
         late_landing: Option<OperationId>,
+        cause: Option<Cause>,
     },
     /// What releases depend on changed, or nobody looks at it. It may be told again, under its
     /// identifier.

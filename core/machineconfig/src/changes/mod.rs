@@ -3,8 +3,10 @@
 //! Both sides come redacted, and the older one went through `redact::paired`; so whatever is in
 //! them may be shown.
 
+pub mod cause;
 pub mod difference;
 pub mod effect;
+pub mod empty;
 pub mod matching;
 pub mod reason;
 pub mod values;

@@ -3,6 +3,7 @@
 //!
 //! A refusal has a report too: what was composed by then, redacted.
 
+mod empty;
 mod known;
 pub mod output_check;
 mod passes;
@@ -14,6 +15,7 @@ mod review;
 mod trace;
 mod verdicts;
 
+use crate::changes::empty::EmptyMembers;
 use crate::compose::resolve::{Pass, Pins, Resolution, origin};
 use crate::ingest::authoring;
 use crate::redact::message::View;
@@ -133,6 +135,8 @@ struct Known<'a, R> {
     input: &'a Input,
     resolution: Resolution,
     forms: Forms,
+    /// Of the import base.
+    empty: EmptyMembers,
 }
 
 fn run<R: Rules>(
@@ -158,6 +162,8 @@ fn run<R: Rules>(
     let overrides = trace::overrides(&mut dialogue, &known, &passes, &composed, &attribution)
         .map_err(|pause| known.unfaithful_pause(pause))?;
     known.report_outcomes(report, &pairs, &attribution, &overrides);
+    let kept = empty::kept(&mut dialogue, &known.empty, &real.stream)?;
+    let configuration = kept.as_ref().unwrap_or(configuration);
     let judged = judge(&mut dialogue, &known, &passes, &composed, configuration)?;
     let schema = &judged.schema;
     report.review = review::render(&mut dialogue, &known, real, &pairs, &attribution, schema)?;
@@ -235,6 +241,7 @@ fn resolved<'a, R: Rules>(
         input,
         resolution,
         forms,
+        empty: EmptyMembers::of(&sources[0].0.stream),
     })
 }
 

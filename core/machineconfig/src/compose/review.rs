@@ -45,9 +45,10 @@ pub fn render<R: Rules>(
             holder.replace(written);
         }
     }
+    let kept = known.empty.added_to(&trees.stream);
     let request = Request::Encode {
         format: TextFormat::Stream,
-        stream: trees.stream.clone(),
+        stream: kept.unwrap_or_else(|| trees.stream.clone()),
     };
     let mut answers = dialogue.ask(vec![request])?;
     let Ok(text) = answers.pop().ok_or(Pause::Misanswered)?.text()? else {

@@ -74,6 +74,14 @@ pub struct Response {
     pub at: DbTime,
 }
 
+/// What a node warned of when it accepted a request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NodeWarnings {
+    pub count: u32,
+    /// Those that can be shown, redacted.
+    pub texts: Vec<String>,
+}
+
 /// A recovery-admin's judgement that an attempt can no longer land.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Accounting {

@@ -369,7 +369,7 @@ fn retry<R: Rules>(rules: &R, evidence: &Evidence<'_>, after: TimelineRevision) 
     let Some(reading) = reading else {
         return Retry::No;
     };
-    let before = reading.digest() == Some(evidence.binding.pre_dispatch_digest);
+    let before = reading.runs(evidence.binding.pre_dispatch_digest);
     let shown = Ended::Blocked(Undecided::NoReading);
     let standing = !matches!(
         ended(rules, evidence, reading, shown),

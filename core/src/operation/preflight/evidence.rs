@@ -90,7 +90,7 @@ fn node<R: Rules>(causes: &mut Causes<'_, R>, facts: &Facts<'_>, observation: &O
     };
     let digest = observation.digest();
     let artifact = digest == Some(bound.artifact_digest);
-    let expected = digest == Some(bound.pre_dispatch_digest)
+    let expected = observation.runs(bound.pre_dispatch_digest)
         || artifact && causes.rules().holds(Rule::ArtifactDigestOnRetryOnly, retry);
     let differs = match artifact {
         true => PreflightCause::ArtifactAlreadyThere,

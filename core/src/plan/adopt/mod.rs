@@ -99,14 +99,15 @@ pub fn adopt<R: Rules>(rules: &R, facts: &Facts<'_>) -> Result<Adopted, NotAdmit
     let (Some(observation), Some(digest)) = (relied_on, digest) else {
         return Err(NotAdmitted::new([PreflightCause::NodeNotRead]));
     };
+    let (release, digest) = match (shown(facts, observation), facts.applied) {
+        (Some(Shown::Applied), Some(applied)) => (applied.release, applied.digest),
+        _ => (bound.release, digest),
+    };
     Ok(Adopted {
         admission: Admission::of_adoption(),
         observation: observation.started.id,
         applied: Applied {
-            release: match (shown(facts, observation), facts.applied) {
-                (Some(Shown::Applied), Some(applied)) => applied.release,
-                _ => bound.release,
-            },
+            release,
             digest,
             source: AppliedSource::Adoption,
             baseline: BaselineRevision::after(baseline),
@@ -171,7 +172,7 @@ fn shown(facts: &Facts<'_>, observation: &Observation) -> Option<Shown> {
     }
     let known = facts
         .applied
-        .is_some_and(|applied| applied.digest == digest);
+        .is_some_and(|applied| observation.runs(applied.digest));
     (known && facts.binding.drift.is_none()).then_some(Shown::Applied)
 }
 

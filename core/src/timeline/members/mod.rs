@@ -10,7 +10,7 @@ use crate::fence::Generation;
 use crate::machine::Endpoint;
 use crate::node_observation::{AccessVersion, Read, Unread};
 use crate::operation::OperationState;
-use crate::operation::attempt::ResponseClass;
+use crate::operation::attempt::{NodeWarnings, ResponseClass};
 use crate::operation::preflight::ArtifactCheck;
 use crate::principal::Signed;
 use crate::problem::Member;
@@ -125,6 +125,16 @@ pub(super) fn differs(members: &mut Members, paths: &Option<Vec<ShownPath>>) {
     if let Some(paths) = paths {
         members.put("detail", &ANOTHER_CONFIGURATION);
         members.put("paths", paths);
+    }
+}
+
+pub(super) fn warnings(members: &mut Members, warnings: &Option<NodeWarnings>) {
+    if let Some(NodeWarnings { count, texts }) = warnings {
+        let both = [
+            ("count", Member::Number(i64::from(*count))),
+            ("texts", texts.to_member()),
+        ];
+        members.put("warnings", &Member::object(both));
     }
 }
 

@@ -93,6 +93,8 @@ pub struct Nodes {
     pub held_for: Option<Span>,
     /// Keeps what hands write apart.
     count: u64,
+    /// For each text that a hand only spelled otherwise, the text as it was first spelled.
+    spellings: BTreeMap<ConfigDigest, ConfigDigest>,
 }
 
 impl Default for Nodes {
@@ -102,11 +104,20 @@ impl Default for Nodes {
             held_most: Span::seconds(25),
             held_for: None,
             count: 0,
+            spellings: BTreeMap::new(),
         }
     }
 }
 
 impl Nodes {
+    pub fn mean_the_same(&self, one: ConfigDigest, other: ConfigDigest) -> bool {
+        self.first_spelling(one) == self.first_spelling(other)
+    }
+
+    fn first_spelling(&self, text: ConfigDigest) -> ConfigDigest {
+        self.spellings.get(&text).copied().unwrap_or(text)
+    }
+
     pub fn place(&mut self, endpoint: Endpoint, node: Node) {
         self.by_endpoint.insert(endpoint, node);
     }
@@ -212,6 +223,20 @@ pub fn edit(state: &mut State, endpoint: Endpoint) {
     install(state, endpoint, configuration, None);
 }
 
+/// A tool writes the same configuration with one more blank.
+pub fn respell(state: &mut State, endpoint: Endpoint) {
+    let nodes = &mut state.outside.nodes;
+    let Some(node) = nodes.at(endpoint) else {
+        return;
+    };
+    let text = node.configuration.expose().replacen('\n', " \n", 1);
+    let first = nodes.first_spelling(node.digest());
+    nodes
+        .spellings
+        .insert(ConfigDigest::of(text.as_bytes()), first);
+    install(state, endpoint, Plaintext::new(text), None);
+}
+
 /// Another node answers at the endpoint, with the configuration of the one before it.
 pub fn replace(state: &mut State, endpoint: Endpoint) {
     let now = state.sched.now();
@@ -269,8 +294,10 @@ pub fn reboot_one(state: &mut State) {
 }
 
 pub fn edit_one(state: &mut State) {
-    if let Some(endpoint) = one(state) {
-        edit(state, endpoint);
+    match one(state) {
+        Some(endpoint) if state.rng.u8(0..4) == 0 => respell(state, endpoint),
+        Some(endpoint) => edit(state, endpoint),
+        None => {}
     }
 }
 

@@ -14,8 +14,8 @@ use bronzeward_core::node_observation::{Health, RunningVersion};
 use bronzeward_core::operation::attempt::{Recorded, ResponseClass};
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::node::{
-    ApplyAnswer, Asked, NodeCode, NodeConfiguration, NodeObservation, NodeReader, NodeWriter,
-    NotUsable, ReadLimits, Reading, TalosAccess, Unread, UnreadClass,
+    ApplyAnswer, ApplyReply, Asked, NodeCode, NodeConfiguration, NodeObservation, NodeReader,
+    NodeWriter, NotUsable, ReadLimits, Reading, TalosAccess, Unread, UnreadClass,
 };
 use bronzeward_engine::world::Permit;
 use bronzeward_machineconfig::secret::Plaintext;
@@ -25,7 +25,7 @@ use bronzeward_words::name::MachineName;
 
 pub use fleet::{
     Node, Nodes, RUNNING, edit, edit_one, install, node_id_text, reboot, reboot_one, replace,
-    replace_one, switch_off, uuid_text,
+    replace_one, respell, switch_off, uuid_text,
 };
 
 use super::runtime::port;
@@ -304,7 +304,7 @@ impl NodeWriter for SimWriter {
         endpoint: Endpoint,
         configuration: &[u8],
         deadline: Duration,
-    ) -> ApplyAnswer {
+    ) -> ApplyReply {
         let recorded = permit.into_inner();
         let attempt = recorded.attempt().id;
         let answer = self.asked(recorded, endpoint, configuration, deadline);
@@ -312,7 +312,7 @@ impl NodeWriter for SimWriter {
         let class = answer.class;
         let heard = Outside::Heard { attempt, class };
         self.sim.state().journal.outside(heard);
-        answer
+        answer.into()
     }
 }
 

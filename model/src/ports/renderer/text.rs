@@ -127,7 +127,7 @@ fn quoted(text: &str, out: &mut String) {
 
 pub fn parse(text: &str) -> Result<Stream, Fault> {
     let mut documents = Vec::new();
-    for (number, line) in text.lines().enumerate() {
+    for (number, line) in text.lines().map(str::trim_end).enumerate() {
         let line_number = number + 1;
         let mut reader = Reader {
             text: line,

@@ -93,6 +93,7 @@ fn an_alert_is_told_to_the_journal() {
         machine: MachineId::from_bits(1),
         observation: ObservationId::from_bits(2),
         late_landing: None,
+        cause: None,
     };
     SimAlerts::new(&world, PROCESS).raise(alert.clone());
     let told = world.state().journal.take();

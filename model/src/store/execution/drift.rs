@@ -1,20 +1,21 @@
-//! Drift records, and the machines that are due to be read for drift.
+//! Drift records, announced work, and the machines that are due to be read for drift.
 
 use bronzeward_core::drift::{OpenDrift, Resolution};
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    DriftEnd, DriftOf, DriftRead, InsertWith, Read, Set, StoreError,
+    AnnouncementRow, DriftEnd, DriftOf, DriftRead, InsertWith, LastAnnouncement, Read, Set,
+    StoreError,
 };
 use bronzeward_words::Purpose;
-use bronzeward_words::id::MachineId;
+use bronzeward_words::id::{ActId, MachineId};
 
 use crate::change::watched;
 use crate::pg::session::Session;
-use crate::pg::{Eye, Tables};
+use crate::pg::{Eye, Row, Tables};
 use crate::store::execution::holds;
-use crate::store::kept::{Out, kept};
+use crate::store::kept::{Out, inserted, kept};
 use crate::store::page::owned;
 
 #[derive(Clone, Copy, Debug)]
@@ -82,6 +83,7 @@ impl Set<MachineId, OpenDrift> for Session {
         self.statement("extend drift").await?;
         let next = |Drift { drift, .. }: &mut Drift| {
             drift.observed_digest = seen.observed_digest;
+            drift.shown_since = seen.shown_since;
             drift.last_observation = seen.last_observation;
             drift.late_landing = seen.late_landing;
         };
@@ -101,6 +103,26 @@ impl Set<MachineId, DriftEnd> for Session {
         let next = |row: &mut Drift| row.closed = Some(closed);
         let row = self.change_row((of, end.opened.0), open, next).await?;
         row.map(drop).ok_or(StoreError::Fault)
+    }
+}
+
+impl Row<ActId> for AnnouncementRow {}
+
+kept!(AnnouncementRow as "work_announcement", |_: ActId, row| {
+    parents { act_id: row.act, cluster_id: row.cluster, principal_id: row.by.principal }
+});
+
+inserted!(AnnouncementRow, "insert announcement", |new| new.act);
+
+impl Read<LastAnnouncement, AnnouncementRow> for Session {
+    async fn read(&mut self, of: LastAnnouncement) -> Out<Option<AnnouncementRow>> {
+        self.query("read last announcement", |tables, eye| {
+            let all = tables.execution.announcements.values(eye);
+            all.filter(|one| one.cluster == of.0)
+                .max_by_key(|one| one.at)
+                .cloned()
+        })
+        .await
     }
 }
 

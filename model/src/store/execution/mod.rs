@@ -20,13 +20,13 @@ mod timeline;
 use bronzeward_core::dependency::status::Progress;
 use bronzeward_core::node_observation::{Observation, Started};
 use bronzeward_engine::ports::store::{
-    CheckRecord, Dependency, DependencyRow, EntryRow, Frozen, NewAccounting, NewAdoption,
-    NewApprovalRevocation, NewCancellation, NewContinuation, NewDecommission, NewScopeAccounting,
-    NewScopeMark, NewScopeRelease, RecoveryExit, ReleaseSourceRow,
+    AnnouncementRow, CheckRecord, Dependency, DependencyRow, EntryRow, Frozen, NewAccounting,
+    NewAdoption, NewApprovalRevocation, NewCancellation, NewContinuation, NewDecommission,
+    NewScopeAccounting, NewScopeMark, NewScopeRelease, RecoveryExit, ReleaseSourceRow,
 };
 use bronzeward_engine::rows::PlanStateRow;
 use bronzeward_words::id::{
-    ApprovalId, AttemptId, DependencyAlertId, DependencyId, EpochId, HeadId, MachineId,
+    ActId, ApprovalId, AttemptId, DependencyAlertId, DependencyId, EpochId, HeadId, MachineId,
     ObservationId, OperationId, PlanId, ReleaseId,
 };
 use dependency::Numbered;
@@ -78,6 +78,7 @@ tables! {
         responses: (AttemptId, i64) => ResponseRecord,
         accountings: AttemptId => NewAccounting,
         drifts: (MachineId, i64) => Drift,
+        announcements: ActId => AnnouncementRow,
         adoptions: PlanId => NewAdoption,
         entries: EpochId => Entry,
         exits: EpochId => RecoveryExit,

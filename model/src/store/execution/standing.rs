@@ -59,6 +59,7 @@ impl StandingReads for Session {
                     observation.digest().map(|digest| Seen {
                         observation: observation.started.id,
                         digest,
+                        spelling_of: observation.difference().and_then(|it| it.spelling_of()),
                         at: observation.at,
                     });
             }
@@ -74,11 +75,16 @@ impl StandingReads for Session {
                 else {
                     continue;
                 };
+                let last = tables
+                    .execution
+                    .observations
+                    .get(eye, &open.last_observation);
                 found.entry(*machine).or_default().drift = Some(DriftRecord {
                     opened: open.revision,
                     observation: open.observation,
                     last_observation: open.last_observation,
                     late_landing: open.late_landing,
+                    cause: last.and_then(|last| last.difference()?.cause),
                     at: *opened_at,
                 });
             }

@@ -230,6 +230,7 @@ pub fn drift(machine: u8, revision: i64) -> OpenDrift {
         revision: TimelineRevision(revision),
         applied_digest: ConfigDigest::from_bytes([1; 32]),
         observed_digest: ConfigDigest::from_bytes([2; 32]),
+        shown_since: DbTime::from_seconds(0),
         observation: id(machine),
         last_observation: id(machine),
         late_landing: None,

@@ -7,6 +7,7 @@
 use std::future::Future;
 use std::time::Duration;
 
+use bronzeward_core::drift::TextDifference;
 use bronzeward_core::machine::{Endpoint, Forwarder};
 use bronzeward_core::node_observation;
 use bronzeward_core::node_observation::{
@@ -289,6 +290,7 @@ impl NodeConfiguration {
         Self {
             read: ConfigurationRead {
                 digest: ConfigDigest::of(&bytes),
+                difference: None,
                 resource_version,
                 resource_created,
             },
@@ -298,6 +300,11 @@ impl NodeConfiguration {
 
     pub const fn read(&self) -> &ConfigurationRead {
         &self.read
+    }
+
+    /// Says how the text differs from Applied.
+    pub const fn differs(&mut self, difference: TextDifference) {
+        self.read.difference = Some(difference);
     }
 
     /// The text, for a comparison; none where it is no text. It is wiped with its value.
@@ -433,6 +440,19 @@ pub struct ApplyAnswer {
     pub code: NodeCode,
 }
 
+/// An answer with the warnings of a node that accepted. They can quote secrets.
+pub struct ApplyReply {
+    pub answer: ApplyAnswer,
+    pub warnings: Vec<Plaintext>,
+}
+
+impl From<ApplyAnswer> for ApplyReply {
+    fn from(answer: ApplyAnswer) -> Self {
+        let warnings = Vec::new();
+        Self { answer, warnings }
+    }
+}
+
 /// The mutating client: ApplyConfiguration in mode no-reboot, once, and nothing else.
 pub trait NodeWriter: Send + Sync + 'static {
     /// The proof that an attempt was committed. The engine binds it to the type that only
@@ -449,7 +469,7 @@ pub trait NodeWriter: Send + Sync + 'static {
         endpoint: Endpoint,
         configuration: &[u8],
         deadline: Duration,
-    ) -> impl Future<Output = ApplyAnswer> + Send;
+    ) -> impl Future<Output = ApplyReply> + Send;
 }
 
 #[cfg(test)]

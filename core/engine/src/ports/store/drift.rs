@@ -3,9 +3,10 @@
 //! Setting the open record again keeps a further differing observation on it.
 
 use bronzeward_core::drift::Resolution;
+use bronzeward_core::principal::Signed;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::MachineId;
+use bronzeward_words::id::{ActId, ClusterId, MachineId};
 
 /// A machine's open drift record.
 pub struct DriftOf(pub MachineId);
@@ -19,3 +20,17 @@ pub struct DriftEnd {
     pub revision: TimelineRevision,
     pub at: DbTime,
 }
+
+/// Somebody expects other tools to change a cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AnnouncementRow {
+    pub act: ActId,
+    pub cluster: ClusterId,
+    pub expected_until: DbTime,
+    pub reason: String,
+    pub by: Signed,
+    pub at: DbTime,
+}
+
+/// The announcement that was made last for a cluster, ended or not.
+pub struct LastAnnouncement(pub ClusterId);

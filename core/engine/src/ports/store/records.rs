@@ -25,26 +25,27 @@ use bronzeward_words::id::{
 use bronzeward_words::name::MachineName;
 
 use crate::ports::store::{
-    ActFilter, ActRow, AlertRow, AlertsOf, AllClusters, AllTokens, ApprovalRecord, ApprovedAt,
-    AssignmentOf, AssignmentRevisionRow, AttemptsOf, CheckRecord, ClaimChange, ClaimFilter,
-    ClaimOfKey, ClusterRow, ContinuationReads, DependencyAlert, DependencyReads, DependencyRow,
-    DependentsOf, Desired, DisplayName, DraftChange, DraftsOf, DriftEnd, DriftOf, EndpointChange,
-    EntriesOf, EntryInto, EntryOfDraft, EntryRow, EventsOf, ExitFrom, Find, FragmentRevisionRow,
-    HeadMove, HeadsNamed, HeadsOf, IdempotencyRecord, Idempotent, ImportBaseRow, InClasses, Insert,
-    InsertWith, InventoryReads, LastEndpointChange, LastMark, LastObservation, LastRefusal,
-    LeftOut, LeftOutOf, List, ListedToken, LiveClaims, Lock, Locks, MachineBy, MachineFilter,
-    MachineOfPlan, MachinesOf, MarkRow, MonitorStep, NewAccounting, NewAdoption,
-    NewApprovalRevocation, NewAssignment, NewCancellation, NewClaim, NewCluster, NewContinuation,
-    NewDecommission, NewDraft, NewFragment, NewFreeze, NewHead, NewHuman, NewIdentityRevocation,
-    NewImportBase, NewMachine, NewProfile, NewReferences, NewRelease, NewScopeAccounting,
-    NewScopeMark, NewScopeRelease, NewServiceIdentity, NewUnfreeze, ObservationReads,
-    ObservationsOf, ObservedAfter, OperationChange, OperationFilter, OperationOf, OperationReads,
-    PlanChange, PlanFilter, PlanReads, PlanRecord, PlanRow, PrincipalBy, ProfileRevisionRow,
-    ProvenanceOf, ProvenanceRow, Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter,
-    ReferenceRow, ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf,
-    RequestKey, RequestReads, ResponseRecord, RevisionsOf, RevokedAt, Save, ScopeAccountingOf,
-    ScopeIn, Seed, Set, SourceReads, SourcesOf, StandingReads, TheMonitor, TimelineReads,
-    TimelineWrites, TokenReads, Unended, VersionsOf,
+    ActFilter, ActRow, AlertRow, AlertsOf, AllClusters, AllTokens, AnnouncementRow, ApprovalRecord,
+    ApprovedAt, AssignmentOf, AssignmentRevisionRow, AttemptsOf, CheckRecord, ClaimChange,
+    ClaimFilter, ClaimOfKey, ClusterRow, ContinuationReads, DependencyAlert, DependencyReads,
+    DependencyRow, DependentsOf, Desired, DisplayName, DraftChange, DraftsOf, DriftEnd, DriftOf,
+    EndpointChange, EntriesOf, EntryInto, EntryOfDraft, EntryRow, EventsOf, ExitFrom, Find,
+    FragmentRevisionRow, HeadMove, HeadsNamed, HeadsOf, IdempotencyRecord, Idempotent,
+    ImportBaseRow, InClasses, Insert, InsertWith, InventoryReads, LastAnnouncement,
+    LastEndpointChange, LastMark, LastObservation, LastRefusal, LeftOut, LeftOutOf, List,
+    ListedToken, LiveClaims, Lock, Locks, MachineBy, MachineFilter, MachineOfPlan, MachinesOf,
+    MarkRow, MonitorStep, NewAccounting, NewAdoption, NewApprovalRevocation, NewAssignment,
+    NewCancellation, NewClaim, NewCluster, NewContinuation, NewDecommission, NewDraft, NewFragment,
+    NewFreeze, NewHead, NewHuman, NewIdentityRevocation, NewImportBase, NewMachine, NewProfile,
+    NewReferences, NewRelease, NewScopeAccounting, NewScopeMark, NewScopeRelease,
+    NewServiceIdentity, NewUnfreeze, ObservationReads, ObservationsOf, ObservedAfter,
+    OperationChange, OperationFilter, OperationOf, OperationReads, PlanChange, PlanFilter,
+    PlanReads, PlanRecord, PlanRow, PrincipalBy, ProfileRevisionRow, ProvenanceOf, ProvenanceRow,
+    Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter, ReferenceRow,
+    ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf, RequestKey,
+    RequestReads, ResponseRecord, RevisionsOf, RevokedAt, Save, ScopeAccountingOf, ScopeIn, Seed,
+    Set, SourceReads, SourcesOf, StandingReads, TheMonitor, TimelineReads, TimelineWrites,
+    TokenReads, Unended, VersionsOf,
 };
 use crate::rows::{
     AppliedRow, ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow,
@@ -112,6 +113,7 @@ pub trait StoreReads:
     + Find<ObservedAfter, Observation>
     + List<ObservationsOf, ObservationId, Observation>
     + Read<DriftOf, OpenDrift>
+    + Read<LastAnnouncement, AnnouncementRow>
     + Read<EntryInto, RecoveryEntry>
     + Read<ExitFrom, RecoveryExit>
     + Read<ScopeAccountingOf, TimelineRevision>
@@ -195,6 +197,7 @@ pub trait StoreWrites:
     + InsertWith<OpenDrift, DbTime>
     + Set<MachineId, OpenDrift>
     + Set<MachineId, DriftEnd>
+    + Insert<AnnouncementRow>
     + Insert<RecoveryEntry>
     + Insert<RecoveryExit>
     + Set<MachineId, ScopeIn>

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use bronzeward_core::drift::Cause;
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::principal::Signed;
 use bronzeward_core::revision::TimelineRevision;
@@ -43,6 +44,8 @@ pub struct FreezeRecord {
 pub struct Seen {
     pub observation: ObservationId,
     pub digest: ConfigDigest,
+    /// The configuration of which it showed another spelling.
+    pub spelling_of: Option<ConfigDigest>,
     pub at: DbTime,
 }
 
@@ -53,6 +56,8 @@ pub struct DriftRecord {
     pub observation: ObservationId,
     pub last_observation: ObservationId,
     pub late_landing: Option<OperationId>,
+    /// As its last observation has it.
+    pub cause: Option<Cause>,
     pub at: DbTime,
 }
 

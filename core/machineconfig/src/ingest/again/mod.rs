@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use crate::changes::Identity;
+use crate::changes::empty::EmptyMembers;
 use crate::ingest::guard;
 use crate::ingest::guard::Extracted;
 use crate::redact::{MARK, reference_token};
@@ -102,6 +103,7 @@ fn run<R: Rules>(again: &Again<R>) -> Result<Option<Based>, Pause> {
         again.known.ran.clone(),
         Plaintext::new(shown.document.clone()),
         again.known.base.clone(),
+        Plaintext::new(again.extraction.sanitized.document().to_owned()),
     ];
     let requests = texts.map(|text| Request::Parse {
         format: TextFormat::Stream,
@@ -114,7 +116,7 @@ fn run<R: Rules>(again: &Again<R>) -> Result<Option<Based>, Pause> {
             Err(_) => return Ok(None),
         }
     }
-    let Ok([ran, shows, base]) = <[Stream; 3]>::try_from(streams) else {
+    let Ok([ran, shows, base, file]) = <[Stream; 4]>::try_from(streams) else {
         return Err(Pause::Misanswered);
     };
     let mut references = again.known.references.clone();
@@ -123,6 +125,7 @@ fn run<R: Rules>(again: &Again<R>) -> Result<Option<Based>, Pause> {
         references: &references,
     };
     let stream = change.documents(&ran, &shows, &base);
+    let stream = EmptyMembers::of(&file).added_to(&stream).unwrap_or(stream);
     let result = Parsed {
         stream,
         embedded: Vec::new(),

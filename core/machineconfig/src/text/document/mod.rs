@@ -6,6 +6,7 @@
 
 pub mod anchors;
 pub mod lookup;
+mod members;
 pub mod walk;
 
 use zeroize::Zeroize;

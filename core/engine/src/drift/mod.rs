@@ -1,19 +1,27 @@
 //! A machine's drift record, opened, extended or closed by what an observation showed.
 
-use bronzeward_core::drift::{AccountedOperation, Detection, Facts, OpenDrift, Resolution, detect};
+pub(crate) mod alert;
+pub mod announcement;
+pub(crate) mod difference;
+pub(crate) mod plan;
+
+use bronzeward_core::drift::{
+    AccountedOperation, Cause, Detection, Facts, OpenDrift, Resolution, detect,
+};
 use bronzeward_core::node_observation::Observation;
 use bronzeward_core::timeline::Data;
+use bronzeward_words::id::{MachineId, ObservationId};
 use bronzeward_words::rules::Rules;
 
 use crate::plan::applied;
 use crate::ports::Alert;
-use crate::ports::store::{DriftEnd, DriftOf, ObservedAfter, StoreError, StoreTx};
+use crate::ports::store::{DriftEnd, DriftOf, ObservedAfter, StoreError, StoreReads, StoreTx};
 use crate::rows::MachineRow;
 use crate::timeline::Log;
 
 /// Applies an observation to the machine's record, in the transaction that records what it
 /// is evidence of. `held` says whether an operation holds the scope, or took it at or after
-/// the observation's basis. The alert is raised once the transaction has committed.
+/// the observation's basis. The alert is for the caller, once the transaction has committed.
 pub(crate) async fn apply<R: Rules, T: StoreTx>(
     rules: &R,
     log: &mut Log<'_, T>,
@@ -63,6 +71,7 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
                 revision: log.append(&entry).await?,
                 applied_digest: applied,
                 observed_digest: observed,
+                shown_since: observation.at,
                 observation: id,
                 last_observation: id,
                 late_landing,
@@ -79,6 +88,10 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
         ) => {
             let record = OpenDrift {
                 observed_digest: observed,
+                shown_since: match observed == open.observed_digest {
+                    true => open.shown_since,
+                    false => observation.at,
+                },
                 last_observation: id,
                 late_landing: late_landing.or(open.late_landing),
                 ..open
@@ -102,6 +115,7 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
         machine: machine.id,
         observation: id,
         late_landing: landing,
+        cause: observation.difference().and_then(|found| found.cause),
     }))
 }
 
@@ -118,12 +132,25 @@ pub(crate) async fn observed<R: Rules, T: StoreTx>(
     apply(rules, log, machine, observation, held).await
 }
 
+/// The cause of the machine's open record, if it has one.
+pub(crate) async fn cause<S: StoreReads>(
+    rows: &mut S,
+    machine: MachineId,
+) -> Result<Option<Cause>, StoreError> {
+    let Some(open) = rows.read(DriftOf(machine)).await? else {
+        return Ok(None);
+    };
+    let last = rows.read(open.last_observation).await?;
+    let cause = last.and_then(|last| last.difference()?.cause);
+    Ok(Some(cause.unwrap_or(Cause::Other)))
+}
+
 /// Closes the open record beside its entry.
 pub(crate) async fn close<T: StoreTx>(
     log: &mut Log<'_, T>,
     open: &OpenDrift,
     resolution: Resolution,
-    observation: Option<bronzeward_words::id::ObservationId>,
+    observation: Option<ObservationId>,
 ) -> Result<(), StoreError> {
     let entry = Data::DriftClosed {
         drift: open.revision,

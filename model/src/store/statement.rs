@@ -142,8 +142,8 @@ impl Session {
     }
 
     /// Writes a version. It enters one unique index after the other, and waits at each for whoever
-    /// may yet take or free its value; others meet it in those that it has entered. Then its foreign
-    /// keys are followed. What is as it was in `old` is not asked again.
+    /// may yet take or free its value; others meet it in those that it has entered. Then its
+    /// foreign keys are followed. What is as it was in `old` is not asked again.
     pub(crate) async fn keep<K: Key, V: Kept<K>>(
         &mut self,
         key: K,

@@ -6,7 +6,6 @@ pub(crate) mod raw;
 pub(crate) mod spelling;
 
 use bronzeward_engine::ports::store::{Page, Paged};
-use diesel::prelude::*;
 use diesel::query_builder::Query;
 use diesel::query_dsl::methods::LimitDsl;
 use diesel_async::AsyncPgConnection;

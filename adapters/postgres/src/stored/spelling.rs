@@ -26,7 +26,7 @@ use crate::time::Stamp;
 
 /// `Type as Simpler, |value| simpler, |simpler| optional value`; none is a fault.
 macro_rules! spelled {
-    ($($type:ty as $via:ty, |$value:ident| $encode:expr, |$simpler:pat_param| $decode:expr;)+) => {$(
+    ($($type:ty as $via:ty, |$value:ident| $encode:expr, |$from:pat_param| $decode:expr;)+) => {$(
         impl $crate::stored::raw::Encode for $type {
             type Raw = <$via as $crate::stored::raw::Encode>::Raw;
             fn raw(&self) -> Self::Raw {
@@ -38,7 +38,7 @@ macro_rules! spelled {
             fn decode(
                 raw: <$via as $crate::stored::raw::Encode>::Raw,
             ) -> $crate::convert::Out<Self> {
-                let $simpler: $via = $crate::stored::raw::Decode::decode(raw)?;
+                let $from: $via = $crate::stored::raw::Decode::decode(raw)?;
                 let value: Option<Self> = $decode;
                 value.ok_or_else($crate::convert::fault)
             }

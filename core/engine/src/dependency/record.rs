@@ -9,8 +9,8 @@ use bronzeward_words::rules::{Rule, Rules};
 
 use super::Monitor;
 use crate::ports::store::{
-    AlertRow, AlertSubject, Dependency, DependencyAlert, DependencyRow, DependentsOf, Insert,
-    LockMode, MonitorStep, Page, Set, Store, StoreError, StoreTx, TheMonitor,
+    AlertRow, AlertSubject, Dependency, DependencyAlert, DependencyRow, DependentsOf, LockMode,
+    MonitorStep, Page, Set, Store, StoreError, StoreTx, TheMonitor,
 };
 use crate::tx::level::Start;
 use crate::tx::{Abort, Ended, Failure, Kind, OpenTx, Tx, lock_by, transact};

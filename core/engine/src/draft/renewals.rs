@@ -13,9 +13,9 @@ use crate::draft::{moved, unmoved};
 use crate::principal::actor::held_actor;
 
 use crate::ports::store::{
-    Authorship, DraftChange, EntriesOf, EntryKind, EntryOfDraft, Find, HeadsOf, List, LockMode,
-    NewProfile, Page, ProfileRevisionRow, Read, RevisionsOf, Save, Set, StoreError, StoreReads,
-    StoreTx, Written,
+    Authorship, DraftChange, EntriesOf, EntryKind, EntryOfDraft, Find, HeadsOf, LockMode,
+    NewProfile, Page, ProfileRevisionRow, Read, RevisionsOf, Save, StoreError, StoreReads, StoreTx,
+    Written,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
 use crate::rows::{DraftRow, HeadRow};

@@ -25,9 +25,8 @@ use crate::lease::Beat;
 use crate::ports::provider::Ciphertext;
 use crate::ports::store::{
     Authorship, ClaimChange, DraftChange, EntryKind, EntryOfDraft, Insert, InsertWith, JobEnd,
-    LockMode, Locks, NewImportBase, NewReferences, OperationChange, OperationOf, Read,
-    ReferenceRow, RequestReads, Save, Select, Set, Snapshot, Store, StoreTx, TimelineWrites,
-    Written,
+    LockMode, NewImportBase, NewReferences, OperationChange, OperationOf, Read, ReferenceRow,
+    RequestReads, Save, Select, Set, Snapshot, Store, StoreTx, TimelineWrites, Written,
 };
 use crate::tx::level::{Before, Claims, Start};
 use crate::tx::{Abort, Failure, Kind, OpenTx, Refusal, Tx, lock_by, transact};

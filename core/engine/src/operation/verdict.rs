@@ -19,7 +19,7 @@ use crate::operation::scene::{Last, Owned, Refused, Scene, own_move, scene};
 use crate::plan::applied;
 use crate::ports::Alert;
 use crate::ports::store::{
-    DriftOf, Find, ObservedAfter, OperationChange, Save, Set, StoreError, StoreTx, Written,
+    DriftOf, Find, ObservedAfter, OperationChange, Save, StoreError, StoreTx, Written,
 };
 use crate::rows::AppliedRow;
 use crate::timeline::Log;

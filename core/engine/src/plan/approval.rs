@@ -18,7 +18,7 @@ use bronzeward_words::rules::Rule;
 use crate::plan::hold::{hold_planned, hold_state, write_state};
 use crate::plan::{involved, scope};
 use crate::ports::store::{
-    ApprovalRecord, Find, Insert, LockMode, NewHuman, NewIdentityRevocation, PlanReads, PlanRow,
+    ApprovalRecord, Insert, LockMode, NewHuman, NewIdentityRevocation, PlanReads, PlanRow,
     PrincipalBy, Read, Select, StoreReads, responsible_human,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};

@@ -35,7 +35,7 @@ use crate::drift;
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
 use crate::ports::store::{
-    AssignmentOf, Decided, DriftOf, Insert, List, LockMode, Page, Paged, PlanFilter, PlanReads,
+    AssignmentOf, Decided, DriftOf, Insert, LockMode, Page, Paged, PlanFilter, PlanReads,
     PlanRecord, PlanRow, PlannedMachine, PlannedRelease, Read, Snapshot, StoreError, StoreReads,
 };
 use crate::principal::actor::held_actor;

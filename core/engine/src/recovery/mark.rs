@@ -10,8 +10,8 @@ use bronzeward_words::rules::Rules;
 use super::{ScopeChanged, ScopeInput, in_recovery, move_scope, no_machine, scope_refused};
 use crate::plan::{identity, scope};
 use crate::ports::store::{
-    Insert, LockMode, NewScopeMark, ObservedAfter, OperationOf, Read, RecoveryReads,
-    ScopeAccountingOf, StoreError, StoreReads,
+    Insert, LockMode, NewScopeMark, ObservedAfter, OperationOf, Read, ScopeAccountingOf,
+    StoreError, StoreReads,
 };
 use crate::principal::actor::standing_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};

@@ -29,8 +29,7 @@ use crate::ingestion::ownership::event;
 use crate::node_observation::owns;
 use crate::ports::store::{
     Condition, Desired, DraftChange, Find, Guard, HeadMove, HeadsNamed, JobEnd, LastEndpointChange,
-    LockMode, ObservedAfter, OperationChange, Read, ReleaseReads, Select, Snapshot as _, Store,
-    StoreTx, Written,
+    LockMode, ObservedAfter, OperationChange, Read, Select, Snapshot as _, Store, StoreTx, Written,
 };
 use crate::rows::{DraftRow, DraftStateRow, HeadRow, MachineRow, OperationRow};
 use crate::tx::level::{Draft, Start};

@@ -26,8 +26,8 @@ pub trait List<F, K, R> {
 }
 
 pub trait Lock<K, R> {
-    /// The rows of these keys that exist, locked in the order of the keys, as they are once the lock
-    /// is held. The engine asks through the levels of [`crate::tx`].
+    /// The rows of these keys that exist, locked in the order of the keys, as they are once the
+    /// lock is held. The engine asks through the levels of [`crate::tx`].
     fn lock_rows(&mut self, keys: &BTreeSet<K>, mode: Option<LockMode>) -> impl Reply<Vec<R>>;
 }
 

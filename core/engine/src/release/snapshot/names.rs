@@ -12,8 +12,8 @@ use bronzeward_words::name::Name;
 
 use super::{Change, Covered, CoveredMachine, Stop, fault, first};
 use crate::ports::store::{
-    AssignmentRevisionRow, ClusterRow, EntryKind, EntryOfDraft, Find, FragmentRevisionRow,
-    HeadsNamed, NewHead, ProfileRevisionRow, ReleaseSourceRow, StoreError, StoreReads,
+    AssignmentRevisionRow, ClusterRow, EntryKind, EntryOfDraft, FragmentRevisionRow, HeadsNamed,
+    NewHead, ProfileRevisionRow, ReleaseSourceRow, StoreError, StoreReads,
 };
 use crate::rows::{HeadRow, MachineRow};
 use crate::world::{Db, World};

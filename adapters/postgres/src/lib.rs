@@ -8,6 +8,7 @@ pub mod advisory;
 pub mod census;
 pub mod closing;
 mod continuation;
+mod control_plane;
 mod convert;
 mod dependency;
 mod draft;

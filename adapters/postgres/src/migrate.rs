@@ -91,6 +91,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0009_drift_causes.sql"),
         published: None,
     },
+    Migration {
+        version: 10,
+        name: "control_planes_and_modes",
+        sql: include_str!("../../../migrations/0010_control_planes_and_modes.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

@@ -7,6 +7,7 @@ use bronzeward_core::node_observation::{
     AccessVersion, ConfigurationRead, Health, NodeIdentity, Observation, Read as Value,
     RunningVersion, Started, Unread, Values,
 };
+use bronzeward_core::operation::control_plane::Etcd;
 use bronzeward_core::principal::Controller;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
@@ -19,7 +20,7 @@ use bronzeward_words::Purpose;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ClusterId, ObservationId};
 use diesel::prelude::*;
-use diesel::sql_types::{BigInt, Text, Timestamptz};
+use diesel::sql_types::{BigInt, Bool, Text, Timestamptz};
 
 use crate::convert::{Out, fault, id};
 use crate::page::begin;
@@ -78,6 +79,8 @@ pub(crate) struct Completed {
     configuration: Option<ConfigurationRead>,
     how: DifferenceColumns,
     health: Option<Health>,
+    saved: Option<ConfigDigest>,
+    etcd: Option<Etcd>,
     unread: BTreeMap<String, String>,
 }
 
@@ -92,12 +95,25 @@ stored!(Completed in observation {
     configuration: (configuration_digest, configuration_version, configuration_created),
     how: [DifferenceColumns],
     health: (health_stage, health_ready),
+    saved: saved_digest,
+    etcd: (etcd_members, etcd_learner, etcd_alarm),
     unread,
 });
 fn value<T>(value: Option<T>, cause: Option<&String>) -> Out<Value<T>> {
     let unread = || Unread::parse(cause?).map(Value::Unread);
     value.map(Value::Value).or_else(unread).ok_or_else(fault)
 }
+
+/// [`value`] for what few readings ask for: the others hold no cause for it.
+fn if_asked<T>(read: Option<T>, cause: Option<&String>) -> Out<Value<T>> {
+    match read.is_some() || cause.is_some() {
+        true => value(read, cause),
+        false => Ok(Value::Unread(Unread::NotAsked)),
+    }
+}
+
+/// As the index `observation_of_etcd` has it.
+const ASKED_ETCD: &str = "(etcd_members IS NOT NULL OR unread ? 'etcd')";
 
 type Joined = (Loaded<Started>, Loaded<Controller>, Loaded<Completed>);
 
@@ -124,6 +140,8 @@ impl Decode<Joined> for Observation {
                 running_version: value(own.running_version, own.unread.get("runningVersion"))?,
                 configuration: value(configuration, own.unread.get("configuration"))?,
                 health: value(own.health, own.unread.get("health"))?,
+                saved: if_asked(own.saved, own.unread.get("saved"))?,
+                etcd: if_asked(own.etcd, own.unread.get("etcd"))?,
             },
         })
     }
@@ -145,7 +163,7 @@ const DRIFT_READS: &str = "
        AND NOT EXISTS (
            SELECT FROM operation h
             WHERE h.machine_id = m.id AND NOT h.retired
-              AND h.state IN ('committed', 'sending', 'verifying', 'unresolved'))
+              AND h.state IN ('committed', 'sending', 'verifying', 'staged', 'unresolved'))
      ORDER BY last, m.id
      LIMIT $2";
 
@@ -218,6 +236,9 @@ impl<M: Access> Read<LastObservation, Observation> for PgRows<M> {
             LastObservation::Any(of) => observations!(machine_id = of),
             LastObservation::OfConfiguration(of) => observations!(machine_id = of)
                 .filter(observation::configuration_digest.is_not_null()),
+            LastObservation::OfEtcd(of) => {
+                observations!(machine_id = of).filter(diesel::dsl::sql::<Bool>(ASKED_ETCD))
+            }
         };
         self.row(query.order(observation_start::basis.desc()).limit(1))
             .await
@@ -276,6 +297,8 @@ impl Insert<Observation> for PgTx {
             configuration: values.configuration.value().cloned(),
             health: values.health.value().copied(),
             how: DifferenceColumns::of(new.difference()),
+            saved: values.saved.value().copied(),
+            etcd: values.etcd.value().cloned(),
             unread: causes,
         };
         insert!(self, observation {

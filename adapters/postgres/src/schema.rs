@@ -510,6 +510,10 @@ diesel::table! {
         drift_cause -> Nullable<Text>,
         kubernetes_from -> Nullable<Text>,
         kubernetes_to -> Nullable<Text>,
+        saved_digest -> Nullable<Bytea>,
+        etcd_members -> Nullable<Text>,
+        etcd_learner -> Nullable<Bool>,
+        etcd_alarm -> Nullable<Bool>,
     }
 }
 
@@ -607,6 +611,9 @@ diesel::table! {
         act_id -> Text,
         created_at -> Timestamptz,
         expires_at -> Timestamptz,
+        try_timeout_s -> Nullable<Int4>,
+        control_plane -> Bool,
+        allow_two_etcd_members -> Bool,
     }
 }
 

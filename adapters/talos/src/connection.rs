@@ -27,6 +27,8 @@ use tower::Service;
 pub const READ_CALLS: &[&str] = &[
     "/machine.MachineService/Version",
     "/machine.MachineService/Hostname",
+    "/machine.MachineService/EtcdMemberList",
+    "/machine.MachineService/EtcdAlarmList",
     "/cosi.resource.State/Get",
 ];
 

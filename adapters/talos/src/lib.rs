@@ -13,6 +13,7 @@ mod access;
 mod classify;
 mod connection;
 mod dial;
+mod etcd;
 mod organization;
 mod reach;
 mod reader;

@@ -1,4 +1,4 @@
-//! The read-only client: one connection per observation, three calls.
+//! The read-only client: one connection per observation.
 //!
 //! The generated clients that this module can name have no call that changes a node, and
 //! the connection lets no other through. Values that a node sends are taken only in the
@@ -13,6 +13,7 @@ use bronzeward_engine::ports::node::{
     Asked, NodeCode, NodeConfiguration, NodeObservation, NodeReader, NotUsable, ReadLimits,
     Reading, TalosAccess, Unread, UnreadClass,
 };
+use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::name::MachineName;
 use prost::Message;
 use tokio::time::timeout;
@@ -78,12 +79,16 @@ const CLUSTER: Resource = Resource {
     kind: "Infos.cluster.talos.dev",
     id: "current",
 };
-/// The configuration in force. The saved one is never read: after a start from its own disk
-/// a node may have none.
+/// The configuration in force.
 const CONFIGURATION: Resource = Resource {
     namespace: "config",
     kind: "MachineConfigs.config.talos.dev",
     id: "v1alpha1",
+};
+/// The one for the next boot. After a start from its own disk a node has none.
+const SAVED: Resource = Resource {
+    id: "persistent",
+    ..CONFIGURATION
 };
 const STATUS: Resource = Resource {
     namespace: "runtime",
@@ -95,13 +100,13 @@ const STATUS: Resource = Resource {
 const EARLIEST_SECONDS: i64 = 0;
 const LATEST_SECONDS: i64 = 253_402_300_800;
 
-const MALFORMED: Unread = Unread {
+pub(crate) const MALFORMED: Unread = Unread {
     class: UnreadClass::Malformed,
     code: NodeCode::MALFORMED,
 };
 
-struct Session {
-    connection: Connection,
+pub(crate) struct Session {
+    pub(crate) connection: Connection,
     call: Duration,
     /// Set by the first read that found the node unreachable.
     lost: Option<Unread>,
@@ -112,6 +117,11 @@ impl Session {
         NodeObservation {
             identity: self.identity().await,
             version: self.version().await,
+            saved: if asked.saved {
+                Some(self.saved().await)
+            } else {
+                None
+            },
             configuration: if asked.configuration {
                 Some(self.configuration().await)
             } else {
@@ -119,6 +129,11 @@ impl Session {
             },
             health: if asked.health {
                 Some(self.health().await)
+            } else {
+                None
+            },
+            etcd: if asked.etcd {
+                Some(self.etcd().await)
             } else {
                 None
             },
@@ -183,6 +198,11 @@ impl Session {
         ))
     }
 
+    async fn saved(&mut self) -> Reading<ConfigDigest> {
+        let (spec, _) = self.read::<specs::MachineConfig>(&SAVED).await?;
+        Ok(ConfigDigest::of(&Zeroizing::new(spec.yaml_marshalled)))
+    }
+
     async fn health(&mut self) -> Reading<Health> {
         use specs::machine_status::Stage;
         let (spec, _) = self.read::<specs::MachineStatus>(&STATUS).await?;
@@ -235,7 +255,7 @@ impl Session {
     }
 
     /// Waits for a call within the deadline of a call.
-    async fn called<T>(
+    pub(crate) async fn called<T>(
         &mut self,
         call: impl Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     ) -> Reading<T> {

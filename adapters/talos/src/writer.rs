@@ -1,9 +1,9 @@
-//! The mutating client: ApplyConfiguration in mode no-reboot, once.
+//! The mutating client: ApplyConfiguration, once.
 //!
 //! The permit it takes is the engine's proof of a committed attempt; it ends with the call,
 //! so an attempt cannot be sent twice. The mode is always set, since its zero value reboots
-//! the node and AUTO may; a dry run would cancel somebody's pending trial, and neither it
-//! nor a trial can be asked for through this type. The message that is sent is owned by the
+//! the node and AUTO may; a dry run would cancel the timer of a configuration that is tried,
+//! and cannot be asked for through this type. The message that is sent is owned by the
 //! HTTP/2 layer until it is written, and its memory is not wiped.
 
 use std::fmt;
@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use bronzeward_core::machine::Endpoint;
 use bronzeward_core::operation::attempt::ResponseClass;
+use bronzeward_core::plan::delivery;
 use bronzeward_engine::ports::node::{ApplyAnswer, ApplyReply, NodeCode, NodeWriter, TalosAccess};
 use bronzeward_machineconfig::secret::Plaintext;
 use tokio::time::{Instant, timeout_at};
@@ -53,6 +54,7 @@ impl<P: Send + 'static> NodeWriter for MutatingTalos<P> {
         access: &TalosAccess,
         endpoint: Endpoint,
         configuration: &[u8],
+        mode: delivery::Mode,
         deadline: Duration,
     ) -> ApplyReply {
         let until = Instant::now() + deadline;
@@ -67,24 +69,39 @@ impl<P: Send + 'static> NodeWriter for MutatingTalos<P> {
             Ok(Err(code)) => return ours(code),
             Err(_) => return ours(NodeCode::NO_ANSWER),
         };
-        let answer = send(connection, configuration, until).await;
+        let answer = send(connection, configuration, mode, until).await;
         drop(permit);
         answer
     }
 }
 
-async fn send(connection: Connection, configuration: &[u8], until: Instant) -> ApplyReply {
+async fn send(
+    connection: Connection,
+    configuration: &[u8],
+    mode: delivery::Mode,
+    until: Instant,
+) -> ApplyReply {
     let mut client = MachineServiceClient::with_origin(connection.clone(), connection.origin())
         .max_decoding_message_size(MAX_MESSAGE_BYTES)
         .max_encoding_message_size(MAX_MESSAGE_BYTES);
+    let try_mode_timeout = mode.try_timeout().map(|timeout| prost_types::Duration {
+        seconds: timeout.as_seconds(),
+        nanos: 0,
+    });
+    let mode = match mode {
+        delivery::Mode::NoReboot => Mode::NoReboot,
+        delivery::Mode::Staged => Mode::Staged,
+        delivery::Mode::Try { .. } => Mode::Try,
+    };
     let request = ApplyConfigurationRequest {
         data: configuration.to_vec(),
-        mode: Mode::NoReboot.into(),
+        mode: mode.into(),
+        try_mode_timeout,
     };
     match timeout_at(until, client.apply_configuration(request)).await {
         Err(_) => ours(NodeCode::NO_ANSWER),
         Ok(result) => match connection.outcome(result) {
-            Outcome::Answer(answer) => accepted(&answer),
+            Outcome::Answer(answer) => accepted(&answer, mode),
             Outcome::Refusal(refusal) => ApplyAnswer {
                 class: response_class(&Ended::Refusal {
                     code: refusal.code,
@@ -98,7 +115,7 @@ async fn send(connection: Connection, configuration: &[u8], until: Instant) -> A
     }
 }
 
-fn accepted(answer: &ApplyConfigurationResponse) -> ApplyReply {
+fn accepted(answer: &ApplyConfigurationResponse, mode: Mode) -> ApplyReply {
     let class = response_class(&Ended::Accepted(Accepted {
         messages: answer.messages.len(),
         failed_node: answer
@@ -109,7 +126,7 @@ fn accepted(answer: &ApplyConfigurationResponse) -> ApplyReply {
         mode_as_asked: answer
             .messages
             .iter()
-            .all(|message| message.mode == i32::from(Mode::NoReboot)),
+            .all(|message| message.mode == i32::from(mode)),
     }));
     let code = match class {
         ResponseClass::Accepted => NodeCode::grpc(0),

@@ -10,6 +10,7 @@ use crate::head::AssignmentAt;
 use crate::machine::{
     Endpoint, IdentityKey, MachineIdentity, SmbiosUuid, TalosClusterId, TalosNodeId,
 };
+use crate::operation::control_plane::Etcd;
 use crate::principal::Controller;
 use crate::revision::{BaselineRevision, TimelineRevision};
 use crate::time::DbTime;
@@ -240,6 +241,9 @@ pub struct Values {
     pub running_version: Read<RunningVersion>,
     pub configuration: Read<ConfigurationRead>,
     pub health: Read<Health>,
+    /// What the node will boot with. It is `Absent` until something was saved since the last boot.
+    pub saved: Read<ConfigDigest>,
+    pub etcd: Read<Etcd>,
 }
 
 impl Values {
@@ -252,6 +256,8 @@ impl Values {
             running_version: Read::Unread(cause),
             configuration: Read::Unread(cause),
             health: Read::Unread(cause),
+            saved: Read::Unread(Unread::NotAsked),
+            etcd: Read::Unread(Unread::NotAsked),
         }
     }
 

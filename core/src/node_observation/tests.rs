@@ -72,6 +72,8 @@ pub(crate) fn observation(purpose: Purpose, basis: i64, configuration: &[u8]) ->
                 resource_version: "1".into(),
                 resource_created: "2026-09-26T09:00:00Z".into(),
             }),
+            saved: Read::Unread(Unread::NotAsked),
+            etcd: Read::Unread(Unread::NotAsked),
             health: Read::Value(Health {
                 running: true,
                 ready: true,

@@ -1,4 +1,4 @@
-//! Operations of plans: apply-config in its eight states, adopt in its one.
+//! Operations of plans: apply-config in its nine states, adopt in its one.
 //!
 //! A state is a struct with the transitions that leave it; a transition that has no function does
 //! not exist. A terminal transition takes the value that `operation/classify.rs` made of the
@@ -6,10 +6,13 @@
 
 pub mod attempt;
 pub mod classify;
+pub mod control_plane;
 pub mod job;
 pub mod preflight;
+mod staged;
 mod state;
 
+pub use staged::Staged;
 pub use state::OperationState;
 
 use crate::fence::{Fence, Generation, Owner};
@@ -118,6 +121,7 @@ pub enum Operation {
     Committed(Committed),
     Sending(Sending),
     Verifying(Verifying),
+    Staged(Staged),
     Unresolved(Unresolved),
     Completed(Completed),
     Rejected(Rejected),
@@ -256,6 +260,13 @@ impl Sending {
 }
 
 impl Verifying {
+    /// The attempt transaction recorded the confirmation of what the node tries.
+    pub fn confirm(self, recorded: Recorded, revision: TimelineRevision) -> Sending {
+        Sending {
+            common: self.common.with_attempt(recorded, revision),
+        }
+    }
+
     pub fn complete(self, _proof: Completion, revision: TimelineRevision) -> Completed {
         Completed {
             common: self.common.since(revision),
@@ -381,6 +392,7 @@ impl Operation {
             OperationState::Committed => Operation::Committed(Committed { common }),
             OperationState::Sending => Operation::Sending(Sending { common }),
             OperationState::Verifying => Operation::Verifying(Verifying { common }),
+            OperationState::Staged => Operation::Staged(Staged { common }),
             OperationState::Unresolved => Operation::Unresolved(Unresolved { common, classified }),
             OperationState::Completed => Operation::Completed(Completed { common }),
             OperationState::Rejected => Operation::Rejected(Rejected { common }),
@@ -394,6 +406,7 @@ impl Operation {
             Operation::Committed(_) => OperationState::Committed,
             Operation::Sending(_) => OperationState::Sending,
             Operation::Verifying(_) => OperationState::Verifying,
+            Operation::Staged(_) => OperationState::Staged,
             Operation::Unresolved(_) => OperationState::Unresolved,
             Operation::Completed(_) => OperationState::Completed,
             Operation::Rejected(_) => OperationState::Rejected,
@@ -407,6 +420,7 @@ impl Operation {
             Operation::Committed(it) => &it.common,
             Operation::Sending(it) => &it.common,
             Operation::Verifying(it) => &it.common,
+            Operation::Staged(it) => &it.common,
             Operation::Unresolved(it) => &it.common,
             Operation::Completed(it) => &it.common,
             Operation::Rejected(it) => &it.common,
@@ -420,6 +434,7 @@ impl Operation {
             Operation::Committed(it) => it.common,
             Operation::Sending(it) => it.common,
             Operation::Verifying(it) => it.common,
+            Operation::Staged(it) => it.common,
             Operation::Unresolved(it) => it.common,
             Operation::Completed(it) => it.common,
             Operation::Rejected(it) => it.common,

@@ -6,6 +6,7 @@ pub enum OperationState {
     Committed,
     Sending,
     Verifying,
+    Staged,
     Unresolved,
     Completed,
     Rejected,
@@ -14,10 +15,11 @@ pub enum OperationState {
 }
 
 impl OperationState {
-    pub const ALL: [OperationState; 8] = [
+    pub const ALL: [OperationState; 9] = [
         OperationState::Committed,
         OperationState::Sending,
         OperationState::Verifying,
+        OperationState::Staged,
         OperationState::Unresolved,
         OperationState::Completed,
         OperationState::Rejected,
@@ -26,10 +28,11 @@ impl OperationState {
     ];
 
     /// The states that hold a machine's scope and its cluster's slot, as a table spells them.
-    pub const HOLDING: [&'static str; 4] = [
+    pub const HOLDING: [&'static str; 5] = [
         OperationState::Committed.as_str(),
         OperationState::Sending.as_str(),
         OperationState::Verifying.as_str(),
+        OperationState::Staged.as_str(),
         OperationState::Unresolved.as_str(),
     ];
 
@@ -38,6 +41,7 @@ impl OperationState {
             OperationState::Committed => "committed",
             OperationState::Sending => "sending",
             OperationState::Verifying => "verifying",
+            OperationState::Staged => "staged",
             OperationState::Unresolved => "unresolved",
             OperationState::Completed => "completed",
             OperationState::Rejected => "rejected",
@@ -55,6 +59,7 @@ impl OperationState {
             OperationState::Committed
             | OperationState::Sending
             | OperationState::Verifying
+            | OperationState::Staged
             | OperationState::Unresolved => false,
             OperationState::Completed
             | OperationState::Rejected

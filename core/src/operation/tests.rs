@@ -56,6 +56,7 @@ fn classified(operation: &Common, reading: &[u8]) -> Classification {
         &Enforced,
         &classify::Evidence {
             binding: &binding,
+            before: None,
             attempts: &operation.attempts,
             observations: &[observation(Purpose::Completion, 20, reading)],
             since: operation.since,

@@ -1,12 +1,14 @@
 //! What a plan binds for good.
 
 use super::Terms;
+use super::delivery::Delivery;
 use crate::head::AssignmentAt;
 use crate::machine::{Endpoint, MachineIdentity};
 use crate::principal::Signed;
 use crate::release::{RendererRecord, TransitKey};
 use crate::revision::{BaselineRevision, TimelineRevision};
 use crate::time::{DbTime, Span};
+use bronzeward_words::PlanMode;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, EpochId, MachineId, PlanId, ReleaseId,
@@ -29,6 +31,7 @@ pub struct Binding {
     pub machine: MachineId,
     pub release: ReleaseId,
     pub terms: Terms,
+    pub delivery: Delivery,
     /// The machine's artifact of the release.
     pub artifact_digest: ConfigDigest,
     pub renderer: RendererRecord,
@@ -75,7 +78,7 @@ impl Binding {
     }
 }
 
-/// A request's durations, in whole seconds; none takes the deployment's default.
+/// What a request chooses, with durations in whole seconds; none takes the default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Requested {
     pub expires_in: Option<i64>,
@@ -84,6 +87,9 @@ pub struct Requested {
     pub transport_deadline: Option<i64>,
     pub verification_deadline: Option<i64>,
     pub max_attempts: Option<i64>,
+    pub mode: Option<PlanMode>,
+    pub try_timeout: Option<i64>,
+    pub allow_two_etcd_members: bool,
 }
 
 /// What a plan gets where its request leaves a value out: the configuration's

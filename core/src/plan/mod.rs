@@ -8,6 +8,7 @@
 pub mod adopt;
 mod binding;
 mod create;
+pub mod delivery;
 mod kind;
 pub mod waiting;
 

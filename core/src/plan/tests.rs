@@ -1,5 +1,6 @@
 use super::*;
 use crate::node_observation::tests::{endpoint, identity};
+use crate::plan::delivery::Delivery;
 use crate::release::{RendererRecord, TransitKey};
 use crate::revision::BaselineRevision;
 use crate::time::Span;
@@ -40,6 +41,7 @@ pub(crate) fn binding() -> Binding {
             verification: Span::seconds(600),
             max_attempts: 3,
         }),
+        delivery: Delivery::default(),
         artifact_digest: ConfigDigest::of(ARTIFACT),
         renderer: RendererRecord {
             contract: Contract {

@@ -5,12 +5,15 @@
 
 use std::fmt;
 
+use crate::operation::control_plane::Objection;
 use crate::operation::preflight::EarlierFailure;
 use crate::plan::AnyPlan;
 use crate::revision::TimelineRevision;
 use crate::time::DbTime;
-use bronzeward_words::id::{ActId, ApprovalId, EpochId, ObservationId, OperationId, ReleaseId};
-use bronzeward_words::{Role, WaitingCondition};
+use bronzeward_words::id::{
+    ActId, ApprovalId, EpochId, MachineId, ObservationId, OperationId, PlanId, ReleaseId,
+};
+use bronzeward_words::{PreflightCause, Role, WaitingCondition};
 
 /// What something waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,6 +23,8 @@ pub struct Waiting {
     pub record: Option<Record>,
     /// Who ends it; nobody has to where it is none.
     pub role: Option<Role>,
+    /// What is wrong with the control planes.
+    pub why: Option<PreflightCause>,
 }
 
 /// The record that a condition is about.
@@ -28,8 +33,10 @@ pub enum Record {
     Act(ActId),
     Approval(ApprovalId),
     Epoch(EpochId),
+    Machine(MachineId),
     Observation(ObservationId),
     Operation(OperationId),
+    Plan(PlanId),
     Release(ReleaseId),
 }
 
@@ -41,6 +48,8 @@ impl fmt::Display for Record {
             Record::Epoch(id) => id.fmt(f),
             Record::Observation(id) => id.fmt(f),
             Record::Operation(id) => id.fmt(f),
+            Record::Machine(id) => id.fmt(f),
+            Record::Plan(id) => id.fmt(f),
             Record::Release(id) => id.fmt(f),
         }
     }
@@ -58,13 +67,28 @@ impl Waiting {
             since,
             record: Some(record),
             role,
+            why: None,
         }
     }
 
     fn held(condition: WaitingCondition, holder: Holder) -> Self {
         let role = holder.unresolved.then_some(Role::RecoveryAdmin);
         let record = Record::Operation(holder.operation);
+        let condition = match holder.staged {
+            true => WaitingCondition::Reboot,
+            false => condition,
+        };
         Self::new(condition, holder.since, record, role)
+    }
+
+    fn objected(objection: Objection, since: DbTime) -> Self {
+        // That takes a new plan. The others are mended on the machines.
+        let role = (objection.cause == PreflightCause::EtcdTwoMembers).then_some(Role::Publisher);
+        let record = Record::Machine(objection.machine);
+        Self {
+            why: Some(objection.cause),
+            ..Self::new(WaitingCondition::ControlPlaneHealth, since, record, role)
+        }
     }
 }
 
@@ -75,6 +99,8 @@ pub struct Holder {
     pub since: DbTime,
     /// What is known of it does not decide: a reading ends it, or a person.
     pub unresolved: bool,
+    /// It waits for its machine's reboot.
+    pub staged: bool,
 }
 
 /// A machine's latest reading, where it did not show who the node is.
@@ -102,7 +128,9 @@ impl MachineFacts {
     /// What the machine waits for. One that an operation works on waits only where that has come
     /// to a stop.
     pub fn waiting(&self) -> Option<Waiting> {
-        let stopped = self.holder.filter(|holder| holder.unresolved);
+        let stopped = self
+            .holder
+            .filter(|holder| holder.unresolved || holder.staged);
         self.recovering()
             .or_else(|| stopped.map(|one| Waiting::held(WaitingCondition::MachineBusy, one)))
             .or_else(|| self.frozen())
@@ -168,6 +196,10 @@ pub struct PlanFacts {
     /// Who has the cluster's slot.
     pub cluster: Option<Holder>,
     pub failure: Option<EarlierFailure>,
+    /// A control plane's plan of the same release that can still be carried out.
+    pub control_plane_plan: Option<PlanId>,
+    /// The first thing that readings of the control planes since the approval hold against it.
+    pub objection: Option<Objection>,
 }
 
 impl PlanFacts {
@@ -185,6 +217,7 @@ impl PlanFacts {
                     condition: WaitingCondition::Approval,
                     since: bound.created_at,
                     record: None,
+                    why: None,
                     role: Some(Role::Approver),
                 }));
             }
@@ -221,7 +254,14 @@ impl PlanFacts {
                     Waiting::new(WaitingCondition::EarlierFailure, one.at, record, role)
                 })
             })
+            .or_else(|| {
+                let follows = sends && !bound.delivery.control_plane;
+                let first = Record::Plan(self.control_plane_plan.filter(|_| follows)?);
+                let condition = WaitingCondition::ControlPlanesFirst;
+                Some(Waiting::new(condition, approval.at, first, None))
+            })
             .or_else(|| machine.unread())
+            .or_else(|| Some(Waiting::objected(self.objection?, approval.at)))
     }
 }
 
@@ -230,7 +270,6 @@ mod tests {
     use super::*;
     use crate::plan::Plan;
     use crate::plan::tests::{approved, at, binding, epoch};
-    use bronzeward_words::id::MachineId;
 
     /// Everything that can hold a machine or a plan back, all at once.
     fn stuck() -> PlanFacts {
@@ -238,6 +277,7 @@ mod tests {
             operation: OperationId::from_bits(1),
             since: at(3),
             unresolved: true,
+            staged: false,
         };
         PlanFacts {
             epoch: EpochId::from_bits(2),
@@ -258,6 +298,11 @@ mod tests {
                 operation: OperationId::from_bits(2),
                 ..holder
             }),
+            control_plane_plan: Some(PlanId::from_bits(2)),
+            objection: Some(Objection {
+                cause: PreflightCause::EtcdAlarm,
+                machine: MachineId::from_bits(3),
+            }),
             failure: Some(EarlierFailure {
                 operation: OperationId::from_bits(3),
                 machine: MachineId::from_bits(2),
@@ -276,7 +321,9 @@ mod tests {
             WaitingCondition::Frozen => facts.machine.freeze = None,
             WaitingCondition::ChangedOutside => facts.machine.drift = None,
             WaitingCondition::MachineBusy => facts.machine.holder = None,
-            WaitingCondition::ClusterBusy => facts.cluster = None,
+            WaitingCondition::ClusterBusy | WaitingCondition::Reboot => facts.cluster = None,
+            WaitingCondition::ControlPlanesFirst => facts.control_plane_plan = None,
+            WaitingCondition::ControlPlaneHealth => facts.objection = None,
             WaitingCondition::EarlierFailure => facts.failure = None,
             WaitingCondition::NoAccess => {
                 let unseen = facts.machine.unseen.as_mut();
@@ -304,8 +351,10 @@ mod tests {
             ("machine-busy", Some("recovery-admin")),
             ("cluster-busy", Some("recovery-admin")),
             ("earlier-failure", Some("approver")),
+            ("control-planes-first", None),
             ("no-access", None),
             ("no-reading", None),
+            ("control-plane-health", None),
         ];
         assert_eq!(seen, expected);
     }

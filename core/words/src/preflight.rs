@@ -34,6 +34,8 @@ words! {
         AttemptsLeft = "attempts-left",
         /// The process belongs to the current epoch.
         ProcessCurrent = "process-current",
+        /// For a control plane: the cluster can do without it for a while.
+        ControlPlanesHealthy = "control-planes-healthy",
     }
 
     /// Why a check before a plan is carried out failed. More reasons may be added.
@@ -90,6 +92,8 @@ words! {
         ArtifactAlreadyThere = "artifact-already-there",
         /// A later reading of the node says something else.
         LaterReadingDiffers = "later-reading-differs",
+        /// The node has not shown that it is healthy with the configuration that it tries.
+        TryNotProven = "try-not-proven",
 
         /// Another operation holds the machine.
         MachineBusy = "machine-busy",
@@ -98,6 +102,8 @@ words! {
         ClusterBusy = "cluster-busy",
         /// An operation of the same release failed or was rejected after the approval.
         EarlierFailure = "earlier-failure",
+        /// The machine is a worker, and a control plane has a plan of the same release.
+        ControlPlanesFirst = "control-planes-first",
 
         MachineFrozen = "machine-frozen",
         /// The machine has drifted, and the plan does not name that.
@@ -126,6 +132,21 @@ words! {
 
         /// Recovery mode was entered since the process started.
         EpochSuperseded = "epoch-superseded",
+
+        /// A control plane, or its etcd, has not answered lately.
+        ControlPlaneNotRead = "control-plane-not-read",
+        /// A control plane is not running, or not ready.
+        ControlPlaneNotReady = "control-plane-not-ready",
+        /// Two control planes list different members.
+        EtcdMembersDiffer = "etcd-members-differ",
+        /// etcd has more or fewer members than the cluster has known control planes.
+        EtcdMemberCount = "etcd-member-count",
+        /// A member does not vote yet.
+        EtcdLearner = "etcd-learner",
+        /// A member has raised an alarm.
+        EtcdAlarm = "etcd-alarm",
+        /// etcd has two members and stops without either, and the plan does not allow that.
+        EtcdTwoMembers = "etcd-two-members",
     }
 }
 
@@ -157,9 +178,12 @@ impl PreflightCause {
             | Self::ReadingOfAnotherAssignment
             | Self::AnotherConfiguration
             | Self::ArtifactAlreadyThere
-            | Self::LaterReadingDiffers => PreflightCheck::NodeAsExpected,
+            | Self::LaterReadingDiffers
+            | Self::TryNotProven => PreflightCheck::NodeAsExpected,
             Self::MachineBusy => PreflightCheck::MachineFree,
-            Self::ClusterBusy | Self::EarlierFailure => PreflightCheck::ClusterSlotFree,
+            Self::ClusterBusy | Self::EarlierFailure | Self::ControlPlanesFirst => {
+                PreflightCheck::ClusterSlotFree
+            }
             Self::MachineFrozen
             | Self::DriftOpen
             | Self::DriftEnded
@@ -173,6 +197,13 @@ impl PreflightCause {
             Self::RecordedSince => PreflightCheck::NothingSinceClassified,
             Self::NoAttemptLeft => PreflightCheck::AttemptsLeft,
             Self::EpochSuperseded => PreflightCheck::ProcessCurrent,
+            Self::ControlPlaneNotRead
+            | Self::ControlPlaneNotReady
+            | Self::EtcdMembersDiffer
+            | Self::EtcdMemberCount
+            | Self::EtcdLearner
+            | Self::EtcdAlarm
+            | Self::EtcdTwoMembers => PreflightCheck::ControlPlanesHealthy,
         }
     }
 
@@ -197,7 +228,9 @@ impl PreflightCause {
             | Self::AnotherOwner
             | Self::TakenOver
             | Self::OwnedInAnotherEpoch
-            | Self::RecordedSince => false,
+            | Self::RecordedSince
+            | Self::TryNotProven
+            | Self::ControlPlanesFirst => false,
             Self::PlanExpired
             | Self::PlanCancelled
             | Self::ApprovalRevoked
@@ -220,7 +253,14 @@ impl PreflightCause {
             | Self::MachineNotReleased
             | Self::MachineDecommissioned
             | Self::NoAttemptLeft
-            | Self::EpochSuperseded => true,
+            | Self::EpochSuperseded
+            | Self::ControlPlaneNotRead
+            | Self::ControlPlaneNotReady
+            | Self::EtcdMembersDiffer
+            | Self::EtcdMemberCount
+            | Self::EtcdLearner
+            | Self::EtcdAlarm
+            | Self::EtcdTwoMembers => true,
         }
     }
 }

@@ -251,6 +251,32 @@ rules! {
     /// Without it the next machine gets what has just failed on another one, before anybody
     /// has looked.
     EarlierFailureWaits: Decision;
+    /// Without it a worker gets a release before the control planes that are planned to get it.
+    ControlPlanesFirst: Decision;
+    /// Without it a control plane is changed while nobody knows how another one is.
+    ControlPlanesRead: Decision;
+    /// Without it a control plane is changed while another one is down, and etcd loses its quorum.
+    ControlPlanesReady: Decision;
+    /// Without it a control plane is changed while the members disagree on who they are.
+    EtcdMembersAgree: Decision;
+    /// Without it the quorum rests on a member whose health nobody has read.
+    EtcdMembersKnown: Decision;
+    /// Without it a member that does not vote is counted on.
+    EtcdNoLearner: Decision;
+    /// Without it a control plane is changed while etcd is full or corrupt.
+    EtcdNoAlarm: Decision;
+    /// Without it one of two members is changed, which may stop etcd, and nobody has approved that.
+    EtcdNotTwoMembers: Decision;
+    /// Without it the next machine is changed after a change that has cost etcd a member.
+    EtcdMembersKept: Decision;
+    /// Without it an operation waits for a reboot that will bring something else.
+    StagedIsSaved: Decision;
+    /// Without it a node that is rebooted late fails its operation while it starts.
+    StagedVerifiedFromBoot: Decision;
+    /// Without it a tried configuration is kept before the node has shown that it works with it.
+    TryProven: Decision;
+    /// Without it an operation completes with a configuration that its node is about to take back.
+    TryConfirmed: Decision;
     /// Without it what was imported from one Talos cluster stands under another's identity.
     ImportedClusterKept: Decision;
     /// Without it a request passes a closed gate.
@@ -400,8 +426,6 @@ rules! {
     AdoptNeedsReason: Decision;
     /// Without it a plan binds an assignment its release was not compiled from.
     PlanAssignmentCurrent: Decision;
-    /// Without it a control-plane machine is planned for, which is not supported.
-    PlanWorkersOnly: Decision;
     /// Without it a plan's lengths of time are out of their bounds.
     PlanDurationsInRange: Decision;
     /// Without it a plan's transport deadline is longer than recovery counts on.

@@ -90,6 +90,12 @@ words! {
         NewerRelease = "newer-release",
         /// An operation of the same release failed or was rejected after the approval.
         EarlierFailure = "earlier-failure",
+        /// A control plane has a plan of the same release, which goes first.
+        ControlPlanesFirst = "control-planes-first",
+        /// The control planes or their etcd were not healthy when they were last read.
+        ControlPlaneHealth = "control-plane-health",
+        /// An operation has staged a configuration, and somebody has to reboot its machine.
+        Reboot = "reboot",
     }
 
     /// Members of a layer, in composition order global to override.
@@ -201,10 +207,18 @@ words! {
     /// What a plan does to its machine.
     #[schemars(rename = "PlanOperation")]
     PlanKind {
-        // Sends the approved configuration, without a reboot.
+        // Sends the approved configuration.
         ApplyConfig = "apply-config",
         // Records what the machine runs as its baseline; sends nothing.
         Adopt = "adopt",
+    }
+
+    /// How a node takes a configuration: at once (`no-reboot`), at its next boot (`staged`), or at
+    /// once and for good only if it is still healthy a while later (`try`).
+    PlanMode {
+        NoReboot = "no-reboot",
+        Staged = "staged",
+        Try = "try",
     }
 
     /// The plan's state as it reads, `expired` and `revoked` included.
@@ -237,6 +251,7 @@ words! {
         Rejected = "rejected",
         Cancelled = "cancelled",
         Unresolved = "unresolved",
+        Staged = "staged",
     }
 
     /// What a restore brought back.
@@ -287,6 +302,7 @@ impl OperationState {
             | Self::Committed
             | Self::Sending
             | Self::Verifying
+            | Self::Staged
             | Self::Unresolved => false,
         }
     }

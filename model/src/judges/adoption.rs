@@ -182,8 +182,8 @@ fn planned(case: &Case<'_>, binding: &Binding) -> Verdict {
             if applied.is_none() {
                 return violation(MADE, said("nothing to compare the node with"));
             }
-            if of.new.machine_type != MachineType::Worker {
-                return violation(MADE, said("not a worker"));
+            if of.new.machine_type != MachineType::Worker && !binding.delivery.control_plane {
+                return violation(MADE, said("a control plane is taken for a worker"));
             }
             let most = Span::seconds(PLANS.max_transport);
             if deadlines.transport > most || deadlines.transport > deadlines.verification {

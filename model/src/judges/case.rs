@@ -3,10 +3,12 @@
 use std::collections::BTreeSet;
 
 use bronzeward_core::fence::Owner;
+use bronzeward_core::node_observation::Observation;
 use bronzeward_core::operation::attempt::Attempt;
 use bronzeward_core::plan::Binding;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::EntryRow;
+use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{EpochId, MachineId, OperationId, PlanId};
 
@@ -101,6 +103,35 @@ impl Case<'_> {
     pub fn binding(&self, plan: PlanId) -> Option<&Binding> {
         let plan = self.tables.execution.plans.get(SEEN, &plan)?;
         Some(&plan.binding)
+    }
+
+    /// The operations of plans that this commit puts into a state, each with what its plan binds.
+    pub fn moved(&self) -> impl Iterator<Item = (&OperationRow, &Binding)> {
+        self.changes.iter().filter_map(|change| {
+            let Change::Operation(changed) = change else {
+                return None;
+            };
+            let row = &changed.after.as_ref()?.row;
+            let moved = changed
+                .before
+                .as_ref()
+                .is_none_or(|before| before.row.state != row.state);
+            Some((row, self.binding(row.plan.filter(|_| moved)?)?))
+        })
+    }
+
+    /// A machine's readings that began at this time or later.
+    pub fn readings(&self, machine: MachineId, from: DbTime) -> impl Iterator<Item = &Observation> {
+        let all = self.tables.execution.observations.values(SEEN);
+        all.filter(move |seen| seen.started.machine == machine && seen.started.started_at >= from)
+    }
+
+    /// The reading that an attempt was recorded on.
+    pub fn evidence(&self, attempt: &Attempt) -> Option<&Observation> {
+        self.tables
+            .execution
+            .observations
+            .get(SEEN, &attempt.evidence)
     }
 
     /// An operation's attempts with their answers and accountings, in order.

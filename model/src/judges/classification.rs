@@ -15,7 +15,7 @@ use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::spelling::shows;
-use super::{Verdict, dispatch, violation};
+use super::{Verdict, control_plane, dispatch, violation};
 use crate::change::Change;
 
 pub fn look(case: &Case<'_>) -> Verdict {
@@ -132,8 +132,12 @@ impl End<'_> {
         let rests = self.readings().any(|seen| {
             let unhealthy = seen.values.health.value();
             let unhealthy = unhealthy.is_some_and(|health| !health.is_bound());
+            let other_members =
+                last.is_some_and(|last| control_plane::other_members(self.case, last, seen));
+            let unsaved = self.binding.delivery.mode.try_timeout().is_some()
+                && seen.values.saved.value() != Some(&self.binding.artifact_digest);
             seen.started.purpose == Purpose::Completion
-                && (self.speaks_against(seen) || (unhealthy && over))
+                && (self.speaks_against(seen) || ((unhealthy || other_members) && over) || unsaved)
         });
         match rests {
             true => Ok(()),

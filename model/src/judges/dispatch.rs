@@ -13,7 +13,7 @@ use bronzeward_words::{OperationKind, Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
 use super::spelling::shows;
-use super::{Verdict, violation};
+use super::{Verdict, delivery, violation};
 use crate::change::Change;
 
 pub fn look(case: &Case<'_>) -> Verdict {
@@ -280,6 +280,9 @@ fn earlier(case: &Case<'_>, binding: &Binding, attempt: &Attempt) -> Verdict {
     let Terms::ApplyConfig(deadlines) = binding.terms else {
         return violation("only an apply-config plan sends", format!("{id}"));
     };
+    if delivery::confirms(case, binding, attempt) {
+        return Ok(());
+    }
     if attempt.number > deadlines.max_attempts {
         return violation("no more attempts than the plan allows", format!("{id}"));
     }

@@ -8,6 +8,8 @@ mod adoption;
 mod case;
 mod changes;
 mod classification;
+mod control_plane;
+mod delivery;
 mod dependency;
 mod disclosure;
 mod dispatch;
@@ -140,6 +142,8 @@ impl Judges {
                     crate::judges::classification::look(&case)?;
                     spelling::look(&case, &state.outside.nodes)?;
                     crate::judges::adoption::look(&case, &state.outside.nodes)?;
+                    control_plane::look(&case)?;
+                    delivery::look(&case)?;
                     crate::judges::drift::look(&case)?;
                     self.dependencies.look(&case)?;
                     self.nodes.look(&case)?;

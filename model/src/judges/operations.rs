@@ -97,10 +97,21 @@ fn begun(case: &Case<'_>, row: &OperationRow) -> Verdict {
 const MOVES: &[(&str, &[&str])] = &[
     ("committed", &["sending", "unresolved"]),
     ("sending", &["verifying", "rejected", "unresolved"]),
-    ("verifying", &["completed", "failed", "unresolved"]),
+    (
+        "verifying",
+        &["completed", "failed", "unresolved", "staged", "sending"],
+    ),
+    ("staged", &["completed", "failed", "unresolved"]),
     (
         "unresolved",
-        &["completed", "failed", "rejected", "sending", "cancelled"],
+        &[
+            "completed",
+            "failed",
+            "rejected",
+            "sending",
+            "cancelled",
+            "staged",
+        ],
     ),
     ("queued", &["running", "failed"]),
     ("running", &["succeeded", "failed"]),

@@ -221,7 +221,13 @@ fn epoch(case: &Case<'_>, change: &Change) -> Verdict {
             };
             let goes_on = matches!(
                 row.state.as_str(),
-                "running" | "succeeded" | "committed" | "sending" | "verifying" | "completed"
+                "running"
+                    | "succeeded"
+                    | "committed"
+                    | "sending"
+                    | "verifying"
+                    | "staged"
+                    | "completed"
             );
             match goes_on && Some(fence.epoch) != case.epoch() {
                 true => violation(WORDS, format!("{} is {}", row.id, row.state)),

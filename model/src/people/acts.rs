@@ -361,7 +361,7 @@ impl Hand {
                 Box::pin(async move {
                     let asked = requests(&server);
                     let approved =
-                        asked.approve_plan(&admitted, plan, |approval| said(approval.id));
+                        asked.approve_plan(&admitted, plan, |approval, _| said(approval.id));
                     approved.await
                 })
             },

@@ -6,6 +6,8 @@ mod accounts;
 mod adoption;
 mod authority;
 mod claims;
+mod control_planes;
+mod deliveries;
 mod dependencies;
 mod dispatch;
 mod drafting;
@@ -65,6 +67,8 @@ use rows;
 const FAMILIES: &[&[Witness]] = &[
     dispatch::WITNESSES,
     ends::WITNESSES,
+    control_planes::WITNESSES,
+    deliveries::WITNESSES,
     holders::WITNESSES,
     locks::WITNESSES,
     adoption::WITNESSES,

@@ -5,7 +5,6 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::plan::PlanInput;
 use bronzeward_words::PlanKind;
 use bronzeward_words::id::{PlanId, kind};
-use bronzeward_words::talos::MachineType;
 
 use super::stage::{APPROVER, PUBLISHER, Stage, Step};
 use super::steps::Subject;
@@ -49,14 +48,6 @@ fn reassigned(stage: &mut Stage, subject: &mut Subject) -> Step {
     stage.reassign(subject)
 }
 
-fn a_control_plane(stage: &mut Stage, subject: &mut Subject) -> Step {
-    stage.alter(
-        |tables| &mut tables.execution.release_machines,
-        (subject.binding.release, subject.machine),
-        |of| of.new.machine_type = MachineType::ControlPlane,
-    )
-}
-
 fn unaccounted(stage: &mut Stage, subject: &mut Subject) -> Step {
     stage.alter(
         |tables| &mut tables.authoring.machines,
@@ -72,6 +63,9 @@ const DEFAULTS: Requested = Requested {
     transport_deadline: None,
     verification_deadline: None,
     max_attempts: None,
+    mode: None,
+    try_timeout: None,
+    allow_two_etcd_members: false,
 };
 
 fn made_after(stage: &mut Stage, premise: Premise) -> Step {
@@ -120,8 +114,6 @@ pub const WITNESSES: &[Witness] = rows! {
         |stage| made_after(stage, another_desired);
     "planned on another assignment", [PlanAssignmentCurrent], MADE,
         |stage| made_after(stage, reassigned);
-    "planned for a control plane", [PlanWorkersOnly], MADE,
-        |stage| made_after(stage, a_control_plane);
     "planned where lost attempts may land", [ScopeAccountedFor], MADE,
         |stage| made_after(stage, unaccounted);
     "planned to adopt what is known", [AdoptNeedsReason], MADE,

@@ -191,10 +191,9 @@ impl Stage {
         Ok(self.begin(server.id, async move {
             let access = TalosAccess::new(Vec::new(), Vec::new(), Vec::new());
             let text = artifact.expose().as_bytes();
-            writer
-                .apply(permit, &access, route, text, deadline)
-                .await
-                .answer
+            let mode = permit.get().mode();
+            let reply = writer.apply(permit, &access, route, text, mode, deadline);
+            reply.await.answer
         }))
     }
 

@@ -16,6 +16,7 @@ use bronzeward_core::operation::preflight::{
     compare,
 };
 use bronzeward_core::plan::Terms;
+use bronzeward_core::plan::delivery::Delivery;
 use bronzeward_core::plan::{AnyPlan, Binding, Deadlines};
 use bronzeward_core::principal::{Controller, Signed};
 use bronzeward_core::recovery::epoch::ProcessEpoch;
@@ -100,6 +101,7 @@ pub fn binding() -> Binding {
             verification: Span::seconds(VERIFICATION),
             max_attempts: MAX_ATTEMPTS as u8,
         }),
+        delivery: Delivery::default(),
         artifact_digest: ConfigDigest::of(ARTIFACT),
         renderer: RendererRecord {
             contract: Contract {
@@ -173,6 +175,8 @@ pub fn observation(
         revision: TimelineRevision(basis + 1),
         at: at(started_at),
         values: Values {
+            saved: Read::Unread(Unread::NotAsked),
+            etcd: Read::Unread(Unread::NotAsked),
             access: Read::Value(access()),
             access_expires: None,
             identity: Read::Value(NodeIdentity {
@@ -230,6 +234,7 @@ pub fn admitted<R: Rules>(rules: &R, asked: &Asked<'_>) -> Result<Admission, Not
     };
     let facts = Facts {
         binding: asked.plan.binding(),
+        control_planes: &[],
         now: at(asked.now),
         epoch: asked.epoch,
         recovery_mode: false,

@@ -72,6 +72,7 @@ impl<R: Rules> World<R> {
                 existing: None,
                 scope_holder: None,
                 rollout_holder: None,
+                control_plane_plan: None,
                 earlier_failure: None,
             },
         };
@@ -288,6 +289,7 @@ impl<R: Rules> World<R> {
             &self.rules,
             &Evidence {
                 binding: &self.binding,
+                before: None,
                 attempts: &common.attempts,
                 observations: &self.recorded,
                 since: common.since,
@@ -303,6 +305,7 @@ impl<R: Rules> World<R> {
         }
         let outcome = match code {
             Classification::Completed(_) => Outcome::Completed,
+            Classification::Staged(_) => unreachable!("the plan stages nothing"),
             Classification::Rejected(_) => Outcome::Rejected,
             Classification::Failed(_) => Outcome::Failed,
             Classification::SafeToRetry(_) => Outcome::SafeToRetry,
@@ -432,6 +435,7 @@ impl<R: Rules> World<R> {
             OperationState::Committed
             | OperationState::Sending
             | OperationState::Verifying
+            | OperationState::Staged
             | OperationState::Unresolved => Ok(()),
         }
     }

@@ -236,6 +236,7 @@ impl<R: Rules> World<R> {
                 existing: None,
                 scope_holder: None,
                 rollout_holder: None,
+                control_plane_plan: None,
                 earlier_failure: None,
             },
         };

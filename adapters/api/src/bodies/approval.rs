@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::{Acting, Nothing};
+use crate::bodies::plan::PlanReboot;
 use crate::json::Checked;
 use crate::routes::{Start, endpoints};
 use crate::value::{Text, Timestamp, form};
@@ -26,6 +27,9 @@ pub struct Approval {
     pub epoch: EpochId,
     pub self_approval: SelfApproval,
     pub unseen_overwrite: bool,
+    /// What of the approved plan wants a reboot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reboot: Option<PlanReboot>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

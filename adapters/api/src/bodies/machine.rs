@@ -234,6 +234,15 @@ pub struct Health {
     pub ready: bool,
 }
 
+/// What a control plane said of its cluster's etcd.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct Etcd {
+    /// Their identifiers, as `talosctl etcd members` prints them.
+    pub members: Vec<String>,
+    pub learner: bool,
+    pub alarm: bool,
+}
+
 /// A value that could not be read, and a code that says why.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Unread {
@@ -263,6 +272,9 @@ pub struct Observation {
     pub configuration_read: bool,
     pub resource: Option<ResourceVersion>,
     pub health: Option<Health>,
+    /// Read around a change of a control plane.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub etcd: Option<Etcd>,
     pub unread: Vec<Unread>,
 }
 

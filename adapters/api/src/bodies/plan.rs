@@ -1,8 +1,8 @@
 //! Plans and their cancellation.
 
 use bronzeward_words::PlanState;
-pub use bronzeward_words::WaitingCondition;
-use bronzeward_words::{Action, PlanKind};
+use bronzeward_words::{Action, PlanKind, PreflightCause};
+pub use bronzeward_words::{PlanMode, WaitingCondition};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -22,12 +22,6 @@ use bronzeward_words::{Layer, Role};
 /// A duration of a plan in whole seconds, up to seven days.
 pub type PlanSeconds = Whole<1, 604800>;
 pub type PlanAttempts = Whole<1, 10>;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum PlanMode {
-    NoReboot,
-}
 
 /// A value left out is the deployment's default. An adopt plan takes no mode,
 /// deadline or attempt limit.
@@ -55,10 +49,19 @@ pub struct CreatePlan {
     pub verification_deadline_seconds: Option<PlanSeconds>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_attempts: Option<PlanAttempts>,
+    /// Of the mode `try`: after how long the node takes back what was not confirmed; 180 by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub try_timeout_seconds: Option<PlanSeconds>,
+    /// Changes a control plane even where etcd has two members, and so stops without either.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_two_etcd_members: Option<bool>,
 }
 
 impl Checked for CreatePlan {
     fn check(&self) -> Result<(), BodyError> {
+        if self.try_timeout_seconds.is_some() && self.mode != Some(PlanMode::Try) {
+            return Err(BodyError::new("/tryTimeoutSeconds", "only-of-mode-try"));
+        }
         match self.operation {
             PlanKind::ApplyConfig if self.mode.is_none() => {
                 Err(BodyError::new("/mode", "missing-member"))
@@ -76,6 +79,10 @@ impl Checked for CreatePlan {
                         "/verificationDeadlineSeconds",
                     ),
                     (self.max_attempts.is_some(), "/maxAttempts"),
+                    (
+                        self.allow_two_etcd_members.is_some(),
+                        "/allowTwoEtcdMembers",
+                    ),
                 ];
                 match sent.iter().find(|(sent, _)| *sent) {
                     Some((_, pointer)) => Err(BodyError::new(*pointer, "not-of-an-adopt-plan")),
@@ -157,8 +164,8 @@ pub struct PlanChange {
     pub service: Option<String>,
 }
 
-/// The paths that want a reboot. Talos refuses a plan with `required` ones, since nothing
-/// here reboots a machine; `later` ones it takes at once and follows after its next reboot.
+/// The paths that want a reboot. Talos takes `required` ones in the mode `staged` only;
+/// `later` ones it takes at once and follows after its next reboot.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct PlanReboot {
     pub required: Vec<String>,
@@ -203,6 +210,9 @@ pub struct PlanEvidence {
     pub changes: Option<Vec<PlanChange>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reboot: Option<PlanReboot>,
+    /// `staged` where a change wants a reboot, else `try` where one could cut the node off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub suggested_mode: Option<PlanMode>,
     /// The machine shows a configuration that nobody has seen, and the plan overwrites it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unseen_overwrite: Option<bool>,
@@ -217,8 +227,8 @@ pub struct PlanEvidence {
 pub struct WaitingFor {
     pub condition: WaitingCondition,
     pub since: Timestamp,
-    /// The record that the condition is about: an act, an approval, an epoch, an observation, an
-    /// operation or a release.
+    /// The record that the condition is about: an act, an approval, an epoch, a machine, an
+    /// observation, an operation, a plan or a release.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// The same, where it is an operation.
@@ -227,6 +237,9 @@ pub struct WaitingFor {
     /// Who ends it; nobody has to where none is named.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
+    /// Of `control-plane-health`: what the machine in `record` showed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why: Option<PreflightCause>,
 }
 
 /// Why a revoked adopt plan was refused for good, and what to do. No value is in it.
@@ -270,6 +283,11 @@ pub struct Plan {
     pub transport_deadline_seconds: Option<u64>,
     pub verification_deadline_seconds: Option<u64>,
     pub max_attempts: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub try_timeout_seconds: Option<u64>,
+    /// Stands in plans that send to a control plane, and in no others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub allow_two_etcd_members: Option<bool>,
     pub evidence: PlanEvidence,
     pub created_by: Acting,
     pub created_at: Timestamp,

@@ -5,6 +5,7 @@ use bronzeward_api::bodies::approval::{
 };
 use bronzeward_api::routes;
 use bronzeward_core::plan::Approval;
+use bronzeward_core::problem::{Member, Problem};
 use bronzeward_engine::ports::store::Read;
 
 use bronzeward_engine::request::Refused;
@@ -14,7 +15,13 @@ use super::wire;
 use crate::call::{Call, closing, missing};
 use crate::reply::{Handled, ok};
 
-fn approval(approval: &Approval) -> Result<WireApproval, Refused> {
+fn approval(approval: &Approval, evidence: &Member) -> Result<WireApproval, Refused> {
+    let reboot = match evidence {
+        Member::Object(members) => members.get("reboot"),
+        _ => None,
+    };
+    let reboot = serde_json::from_value(reboot.map(crate::problem::value).unwrap_or_default())
+        .map_err(|_| Problem::internal("A plan's evidence has no wire form."))?;
     Ok(WireApproval {
         id: approval.id,
         plan: approval.plan,
@@ -25,6 +32,7 @@ fn approval(approval: &Approval) -> Result<WireApproval, Refused> {
             reasons: approval.self_approval.to_vec(),
         },
         unseen_overwrite: approval.unseen_overwrite,
+        reboot,
     })
 }
 
@@ -36,9 +44,9 @@ pub async fn approve<W: World>(
     let reply = call.reply();
     let answer = call
         .requests()
-        .approve_plan(&write.admitted, plan, |row| {
+        .approve_plan(&write.admitted, plan, |row, evidence| {
             let at = routes::ReadApproval { approval: row.id };
-            reply.at(at, approval(row))
+            reply.at(at, approval(row, evidence))
         })
         .await?;
     Ok(call.answer(answer))
@@ -49,9 +57,16 @@ pub async fn read_approval<W: World>(
 ) -> Handled<routes::ReadApproval> {
     let id = call.at.approval;
     let (mut snapshot, _) = call.read().await?;
-    let row = snapshot.read(id).await;
-    let row = closing(snapshot, row).await?.ok_or_else(missing)?;
-    Ok(ok(&approval(&row)?))
+    let read = async {
+        let row: Option<Approval> = snapshot.read(id).await?;
+        let Some(row) = row else {
+            return Ok(None);
+        };
+        Ok(snapshot.read(row.plan).await?.map(|plan| (row, plan)))
+    };
+    let read = read.await;
+    let (row, plan) = closing(snapshot, read).await?.ok_or_else(missing)?;
+    Ok(ok(&approval(&row, &plan.evidence)?))
 }
 
 pub async fn revoke<W: World>(

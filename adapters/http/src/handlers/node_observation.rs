@@ -2,7 +2,7 @@
 
 use bronzeward_api::Timestamp;
 use bronzeward_api::bodies::machine::{
-    AccessVersion, Health, Observation as Wire, ObservedIdentity, ResourceVersion, Unread,
+    AccessVersion, Etcd, Health, Observation as Wire, ObservedIdentity, ResourceVersion, Unread,
 };
 use bronzeward_api::routes;
 use bronzeward_core::node_observation::Observation;
@@ -57,6 +57,11 @@ fn body(row: &Observation) -> Result<Wire, Refused> {
         health: values.health.value().map(|health| Health {
             stage: if health.running { "running" } else { "other" }.to_owned(),
             ready: health.ready,
+        }),
+        etcd: values.etcd.value().map(|etcd| Etcd {
+            members: etcd.members.iter().map(|id| format!("{id:016x}")).collect(),
+            learner: etcd.learner,
+            alarm: etcd.alarm,
         }),
         unread: unread(values)
             .into_iter()

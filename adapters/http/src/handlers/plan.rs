@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use bronzeward_api::bodies::plan::{
-    ApprovalPolicy, CreatePlan, Plan as WirePlan, PlanCancellation, PlanEvidence, PlanMode,
-    PlanRefusal,
+    ApprovalPolicy, CreatePlan, Plan as WirePlan, PlanCancellation, PlanEvidence, PlanRefusal,
 };
 use bronzeward_api::routes;
 use bronzeward_core::plan::waiting::Waiting;
@@ -27,6 +26,7 @@ use crate::reply::{Handled, ok};
 fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
     let bound: &Binding = row.plan.binding();
     let deadlines = bound.deadlines();
+    let delivery = bound.delivery;
     Ok(WirePlan {
         id: bound.id,
         revision: wire::count(row.plan.revision().0),
@@ -41,7 +41,7 @@ fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
         machine: bound.machine,
         cluster: bound.cluster,
         operation: bound.terms.kind(),
-        mode: deadlines.map(|_| PlanMode::NoReboot),
+        mode: deadlines.map(|_| delivery.mode.word()),
         approval: row.approval,
         assignment_revision: bound.assignment_revision,
         desired_release: bound.desired,
@@ -58,6 +58,13 @@ fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
         verification_deadline_seconds: deadlines
             .map(|it| wire::count(it.verification.as_seconds())),
         max_attempts: deadlines.map(|it| u64::from(it.max_attempts)),
+        try_timeout_seconds: delivery
+            .mode
+            .try_timeout()
+            .map(|it| wire::count(it.as_seconds())),
+        allow_two_etcd_members: delivery
+            .control_plane
+            .then_some(delivery.allow_two_etcd_members),
         evidence: evidence(row)?,
         created_by: wire::acting(bound.created_by),
         created_at: wire::time(bound.created_at),
@@ -150,6 +157,9 @@ fn input(sent: &CreatePlan) -> Result<PlanInput, Refused> {
             check_validity: length(sent.check_validity_seconds),
             transport_deadline: length(sent.transport_deadline_seconds),
             verification_deadline: length(sent.verification_deadline_seconds),
+            mode: sent.mode,
+            try_timeout: length(sent.try_timeout_seconds),
+            allow_two_etcd_members: sent.allow_two_etcd_members.unwrap_or(false),
             max_attempts: sent.max_attempts.map(|value| seconds(value.value())),
         },
     })

@@ -33,6 +33,7 @@ pub fn waiting(waiting: &Waiting) -> WaitingFor {
             _ => None,
         },
         role: waiting.role,
+        why: waiting.why,
     }
 }
 

@@ -33,7 +33,7 @@ use crate::stored::spelling::{spelled, texts};
 use crate::stored::{Stored, loaded, narrow, stored};
 
 /// States of a plan's operation that still hold its scope.
-pub(crate) const HOLDING: [&str; 4] = OperationState::HOLDING;
+pub(crate) const HOLDING: [&str; 5] = OperationState::HOLDING;
 
 texts!(SelfApprovalReason);
 

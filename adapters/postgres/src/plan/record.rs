@@ -4,14 +4,15 @@ use std::sync::Arc;
 
 use bronzeward_core::machine::MachineIdentity;
 use bronzeward_core::plan::Adopt;
+use bronzeward_core::plan::delivery::{Delivery, Mode};
 use bronzeward_core::plan::{Binding, Deadlines, Terms};
 use bronzeward_core::problem::Member;
 use bronzeward_core::release::TransitKey;
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::store::{Insert, PlanRecord};
-use bronzeward_words::PlanKind;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ActId, ImportBaseRevisionId};
+use bronzeward_words::{PlanKind, PlanMode};
 
 use crate::convert::{Out, fault};
 use crate::schema::import_base_revision;
@@ -20,7 +21,7 @@ use crate::stored::raw::{Decode, RawOf};
 use crate::stored::spelling::{parts, spelled, texts};
 use crate::stored::{Stored, insert, stored};
 
-texts!(PlanKind);
+texts!(PlanKind, PlanMode);
 
 spelled! {
     TransitKey as (String, i64, String), |it| {
@@ -61,11 +62,15 @@ stored!(Binding in plan {
     timeline_revision,
     created_at,
     expires_at,
-} beside (terms: Terms, pre_dispatch_digest: ConfigDigest));
+} beside (terms: Terms, delivery: Delivery, pre_dispatch_digest: ConfigDigest));
 /// The columns that differ by the plan's kind, and those that its binding lacks.
 pub(crate) struct Rest {
     kind: PlanKind,
     deadlines: Option<Deadlines>,
+    mode: Option<PlanMode>,
+    try_timeout: Option<Span>,
+    control_plane: bool,
+    allow_two_etcd_members: bool,
     /// An adopt plan has none: it expects its import base's own digest.
     expected: Option<ConfigDigest>,
     import_base: ImportBaseRevisionId,
@@ -76,6 +81,10 @@ pub(crate) struct Rest {
 stored!(Rest in plan {
     kind: operation,
     deadlines: (transport_deadline_s, verification_deadline_s, max_attempts),
+    mode,
+    try_timeout: try_timeout_s,
+    control_plane,
+    allow_two_etcd_members,
     expected: predispatch_digest,
     import_base: import_base_revision_id,
     evidence,
@@ -114,7 +123,19 @@ impl Decode<RawOf<Columns>> for PlanRecord {
                 import_base_digest: base,
             }),
         };
-        let binding = Binding::decode((binding, terms, rest.expected.unwrap_or(base)))?;
+        let mode = match rest.mode {
+            None | Some(PlanMode::NoReboot) => Mode::NoReboot,
+            Some(PlanMode::Staged) => Mode::Staged,
+            Some(PlanMode::Try) => Mode::Try {
+                timeout: rest.try_timeout.ok_or_else(fault)?,
+            },
+        };
+        let delivery = Delivery {
+            mode,
+            control_plane: rest.control_plane,
+            allow_two_etcd_members: rest.allow_two_etcd_members,
+        };
+        let binding = Binding::decode((binding, terms, delivery, rest.expected.unwrap_or(base)))?;
         Ok(Self {
             binding: Arc::new(binding),
             import_base: rest.import_base,
@@ -127,16 +148,20 @@ impl Decode<RawOf<Columns>> for PlanRecord {
 impl Insert<PlanRecord> for PgTx {
     async fn insert(&mut self, new: &PlanRecord) -> Out<()> {
         let deadlines = new.binding.deadlines();
+        let delivery = new.binding.delivery;
         let rest = Rest {
             kind: new.binding.terms.kind(),
             deadlines,
+            mode: deadlines.map(|_| delivery.mode.word()),
+            try_timeout: delivery.mode.try_timeout(),
+            control_plane: delivery.control_plane,
+            allow_two_etcd_members: delivery.allow_two_etcd_members,
             expected: deadlines.map(|_| new.binding.pre_dispatch_digest),
             import_base: new.import_base,
             evidence: new.evidence.clone(),
             act: new.act,
         };
-        let mode = deadlines.map(|_| "no-reboot");
-        insert!(self, plan { [Binding]: new.binding, [Rest]: rest, mode: mode })?;
+        insert!(self, plan { [Binding]: new.binding, [Rest]: rest })?;
         insert!(self, plan_state { (plan_id, state): (new.binding.id, "proposed") })
     }
 }

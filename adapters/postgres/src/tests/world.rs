@@ -209,6 +209,7 @@ impl NodeWriter for Nobody {
         _: &TalosAccess,
         _: Endpoint,
         _: &[u8],
+        _: bronzeward_core::plan::delivery::Mode,
         _: Duration,
     ) -> ApplyReply {
         match *self {}

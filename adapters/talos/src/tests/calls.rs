@@ -45,7 +45,7 @@ fn beyond_reading<'a>(methods: &[&'a str]) -> Vec<&'a str> {
 
 // covers: PA-TAL-6 (the client that observes nodes can only read, and only the node that it is given)
 #[tokio::test]
-async fn the_read_only_client_has_its_three_calls_and_an_added_one_is_noticed() {
+async fn the_read_only_client_has_its_list_of_calls_and_an_added_one_is_noticed() {
     // By type: the sources of its generated clients.
     let mut sources = FileDescriptorSet::decode(READ).unwrap();
     assert_eq!(generated(&sources), sorted(READ_CALLS));
@@ -59,7 +59,8 @@ async fn the_read_only_client_has_its_three_calls_and_an_added_one_is_noticed() 
     machine.observe().await;
     let counters = machine.node.control().counters().await.unwrap();
     assert_eq!(beyond_reading(&counters.methods()), [""; 0]);
-    assert_eq!(counters.methods().len(), READ_CALLS.len());
+    let of_a_worker = READ_CALLS.iter().filter(|call| !call.contains("Etcd"));
+    assert_eq!(counters.methods().len(), of_a_worker.count());
     assert_eq!(counters.of("routing-metadata"), 0);
     assert_eq!(counters.of("forbidden"), 0);
 
@@ -99,12 +100,13 @@ async fn mutate(
     let request = ApplyConfigurationRequest {
         data: text.as_bytes().to_vec(),
         mode: mode.into(),
+        try_mode_timeout: None,
     };
     let result = client.apply_configuration(request).await;
     connection.outcome(result)
 }
 
-// What the mutating client's fixed mode keeps from happening.
+// What the mutating client's three modes keep from happening.
 #[tokio::test]
 async fn a_request_whose_mode_is_left_at_zero_or_automatic_reboots_the_node() {
     for mode in [Mode::Reboot, Mode::Auto] {

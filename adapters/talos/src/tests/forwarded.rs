@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use bronzeward_core::machine::{Endpoint, Forwarder};
 use bronzeward_core::node_observation::Unread;
 use bronzeward_core::operation::attempt::ResponseClass;
+use bronzeward_core::plan::delivery::Mode;
 use bronzeward_engine::ports::node::{
     ApplyAnswer, NodeObservation, NodeReader as _, NodeWriter as _, ReadLimits, TalosAccess,
 };
@@ -75,7 +76,14 @@ impl Behind {
     async fn apply(&self, text: &str) -> ApplyAnswer {
         let access = self.access("admin");
         MutatingTalos::new()
-            .apply(Permit, &access, self.endpoint, text.as_bytes(), DEADLINE)
+            .apply(
+                Permit,
+                &access,
+                self.endpoint,
+                text.as_bytes(),
+                Mode::NoReboot,
+                DEADLINE,
+            )
             .await
             .answer
     }

@@ -13,6 +13,7 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use bronzeward_core::machine::Endpoint;
+use bronzeward_core::plan::delivery::Mode;
 use bronzeward_engine::ports::node::{
     ApplyAnswer, Asked, NodeObservation, NodeReader as _, NodeWriter as _, ReadLimits, TalosAccess,
 };
@@ -36,6 +37,8 @@ const EVERYTHING: Asked = Asked {
     configuration: true,
     health: true,
     hostname: true,
+    saved: false,
+    etcd: false,
 };
 
 const DEADLINE: Duration = Duration::from_secs(20);
@@ -104,6 +107,7 @@ impl Machine {
                 &self.access(caller),
                 self.endpoint,
                 configuration.as_bytes(),
+                Mode::NoReboot,
                 deadline,
             )
             .await

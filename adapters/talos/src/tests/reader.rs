@@ -74,6 +74,8 @@ async fn what_is_not_asked_for_is_not_called() {
         configuration: false,
         health: false,
         hostname: false,
+        saved: false,
+        etcd: false,
     };
     let seen = ReadOnlyTalos
         .observe(&machine.access("admin"), machine.endpoint, asked, PATIENT)

@@ -39,12 +39,16 @@ pub(crate) async fn record_completion<T: StoreTx>(
 
 /// What was not read, by its member.
 pub fn unread(values: &Values) -> Vec<(&'static str, Unread)> {
+    // Few readings ask for these, and the others do not say so.
+    let asked = |cause: &Unread| *cause != Unread::NotAsked;
     [
         ("access", values.access.cause()),
         ("identity", values.identity.cause()),
         ("runningVersion", values.running_version.cause()),
         ("configuration", values.configuration.cause()),
         ("health", values.health.cause()),
+        ("saved", values.saved.cause().filter(asked)),
+        ("etcd", values.etcd.cause().filter(asked)),
     ]
     .into_iter()
     .filter_map(|(what, cause)| cause.map(|cause| (what, cause)))

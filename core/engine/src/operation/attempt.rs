@@ -10,8 +10,9 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::id::AttemptId;
 use bronzeward_words::rules::Rule;
 
+use crate::operation::control_plane;
 use crate::operation::scene::{
-    Evidence, Last, Owned, Refused, Scene, facts, own_move, scene, unowned,
+    Evidence, Last, Owned, Refused, Scene, facts, own_move, reading_before, scene, unowned,
 };
 use crate::ports::store::{Find, InsertWith, ObservedAfter, OperationChange, Save, Written};
 use crate::timeline::Log;
@@ -50,6 +51,7 @@ async fn recorded<W: World>(
     let sending = match operation {
         Operation::Committed(operation) => operation.send(recorded.clone(), revision),
         Operation::Unresolved(operation) => operation.send(recorded.clone(), revision),
+        Operation::Verifying(operation) => operation.confirm(recorded.clone(), revision),
         _ => return Err(Refused::NotOwner.into()),
     };
     let (epoch, at) = (scene.installation.epoch, scene.now);
@@ -81,7 +83,7 @@ async fn recorded<W: World>(
         operation: sending.common.id,
         from: Some(from),
         to: OperationState::Sending,
-        cause: None,
+        cause: (from == OperationState::Verifying).then_some("confirmation"),
         observation: None,
         reason: None,
     })
@@ -131,14 +133,20 @@ async fn admit<W: World>(
         .await?;
     let (operation, marks) = scene.held.as_ref().ok_or(Refused::Gone)?;
     let common = operation.common();
+    let (rows, binding) = (scene.open.rows(), scene.row.plan.binding());
+    let before = reading_before(rows, binding, common).await?;
+    let planes = control_plane::recorded(rows, binding).await?;
     let state = match operation {
         Operation::Committed(_) => AttemptFrom::Committed,
         Operation::Unresolved(unresolved) => AttemptFrom::Unresolved {
             classified: unresolved.classified.as_ref(),
             latest: marks.outdating,
         },
+        Operation::Verifying(_) => AttemptFrom::Verifying {
+            before: before.as_ref(),
+        },
         Operation::Sending(_)
-        | Operation::Verifying(_)
+        | Operation::Staged(_)
         | Operation::Completed(_)
         | Operation::Rejected(_)
         | Operation::Failed(_)
@@ -152,6 +160,6 @@ async fn admit<W: World>(
         attempts: &common.attempts,
     };
     let controller = unowned(db);
-    let facts = facts(db, scene, &controller, evidence, &recorded, stage);
+    let facts = facts(db, scene, &controller, evidence, &recorded, &planes, stage);
     Ok(preflight::compare(&db.rules(), &facts).map_err(Refused::NotAdmitted)?)
 }

@@ -161,12 +161,17 @@ impl<W: World> Controller<W> {
                     };
                     self.attempt(owned, binding, gathered).await?;
                 }
-                Some(Operation::Verifying(_)) => {
+                Some(Operation::Verifying(_) | Operation::Staged(_)) => {
                     let purpose = Purpose::Completion;
                     self.observe_operation(binding, owned.operation, purpose, Some(&owned.fence))
                         .await?;
                     let judged = self.judge(owned).await?;
-                    if judged.state == OperationState::Verifying {
+                    if judged.confirm {
+                        let gathered = self.gather(binding, Some(owned)).await?;
+                        self.attempt(owned, binding, gathered).await?;
+                    } else if judged.state == OperationState::Staged {
+                        return Ok(());
+                    } else if judged.state == OperationState::Verifying {
                         // Each look adds to the timeline, so that looks grow rarer.
                         self.parts.timer.sleep(settling).await;
                         settling = (settling * 2).min(self.settings.recovery_interval);
@@ -268,6 +273,7 @@ impl<W: World> Controller<W> {
         // Where the time cannot be read the whole wait is left: a recorded attempt is sent.
         let now = self.now().await.unwrap_or(recorded);
         let left = (deadline - now).as_duration();
+        let mode = permit.get().mode();
         let access = &ready.accessed.access;
         self.parts
             .writer
@@ -276,6 +282,7 @@ impl<W: World> Controller<W> {
                 access,
                 route,
                 ready.artifact.expose().as_bytes(),
+                mode,
                 left,
             )
             .await

@@ -13,10 +13,11 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::id::{OperationId, PlanId};
 use bronzeward_words::rules::Rule;
 
+use crate::operation::control_plane;
 use crate::operation::scene::{Evidence, Last, Owned, Refused, Scene, facts, scene, unowned};
 use crate::ports::store::{
-    Condition, ContinuationReads, Find, Guard, Insert, ObservedAfter, OperationOf, PlanChange,
-    Read, Save, Written,
+    Condition, ContinuationReads, ControlPlaneReads, Find, Guard, Insert, ObservedAfter,
+    OperationOf, PlanChange, Read, Save, Written,
 };
 use crate::rows::OperationRow;
 use crate::timeline::Log;
@@ -137,13 +138,16 @@ async fn admit<W: World>(
     let failures = rows.earlier_failures(&BTreeSet::from([release])).await?;
     let basis = evidence.observation.started.basis;
     let recorded = rows.find(&ObservedAfter(machine, basis)).await?;
+    let first = rows.control_plane_plans(scene.now).await?;
+    let planes = control_plane::recorded(rows, scene.row.plan.binding()).await?;
     let stage = Stage::Commitment {
         existing,
         scope_holder,
         rollout_holder,
         earlier_failure: failures.get(&release).copied(),
+        control_plane_plan: first.get(&release).copied(),
     };
     let controller = unowned(db);
-    let facts = facts(db, scene, &controller, evidence, &recorded, stage);
+    let facts = facts(db, scene, &controller, evidence, &recorded, &planes, stage);
     Ok(preflight::compare(&db.rules(), &facts).map_err(Refused::NotAdmitted)?)
 }

@@ -5,6 +5,7 @@
 use bronzeward_core::machine::Endpoint;
 use bronzeward_core::operation::preflight::ArtifactCheck;
 use bronzeward_core::plan::Binding;
+use bronzeward_core::plan::delivery::Mode;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Purpose;
 use bronzeward_words::rules::{Rule, Rules as _};
@@ -49,7 +50,7 @@ impl<W: World> Controller<W> {
             operation: owned.map(|owned| owned.operation),
             route: self.route(binding),
             fence: owned.map(|owned| owned.fence.clone()),
-            asked: Asked::EVERYTHING,
+            asked: asked(binding),
         };
         let (started, _) = observer.begin(&wanted).await.map_err(not_observed)?;
         let (values, accessed) = match accessed {
@@ -64,6 +65,10 @@ impl<W: World> Controller<W> {
             .complete(started, values, wanted.fence.as_ref())
             .await
             .map_err(not_observed)?;
+        if let Some(accessed) = accessed.as_ref().filter(|_| binding.delivery.control_plane) {
+            // Boxed, or every worker's gathering would have room for it.
+            Box::pin(self.read_other_control_planes(binding, accessed)).await?;
+        }
         let (artifact, opened) = match &accessed {
             Some(_) => self.open(binding).await,
             None => (ArtifactCheck::NotTried, None),
@@ -122,10 +127,19 @@ impl<W: World> Controller<W> {
             operation: Some(operation),
             route: self.route(binding),
             fence: fence.cloned(),
-            asked: Asked::EVERYTHING,
+            asked: asked(binding),
         };
         let observed = self.parts.observer.observe(&wanted).await;
         observed.map(drop).map_err(not_observed)
+    }
+}
+
+/// What the readings of a plan's node ask for.
+fn asked(binding: &Binding) -> Asked {
+    Asked {
+        saved: binding.delivery.mode != Mode::NoReboot,
+        etcd: binding.delivery.control_plane,
+        ..Asked::EVERYTHING
     }
 }
 

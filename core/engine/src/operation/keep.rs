@@ -49,9 +49,10 @@ impl<W: World> Controller<W> {
 
     fn kept(&self, row: &OperationRow) -> Option<Owned> {
         match OperationState::parse(&row.state)? {
-            OperationState::Committed | OperationState::Verifying | OperationState::Unresolved => {
-                self.owned(row)
-            }
+            OperationState::Committed
+            | OperationState::Verifying
+            | OperationState::Staged
+            | OperationState::Unresolved => self.owned(row),
             // One whose answer could not be recorded is taken over once its lease has lapsed.
             OperationState::Sending
             | OperationState::Completed

@@ -7,10 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::OperationState;
-use bronzeward_core::operation::preflight::{
-    Current, EarlierFailure, Facts, Stage, Standing, may_gather,
-};
-use bronzeward_core::plan::{AnyPlan, Approved, Plan};
+use bronzeward_core::operation::preflight::{Current, Facts, Stage, Standing, may_gather};
+use bronzeward_core::plan::{AnyPlan, Approved, Binding, Plan};
 use bronzeward_core::principal::Controller as By;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::recovery::{Installation, StartMode};
@@ -96,16 +94,31 @@ impl<W: World> Controller<W> {
             true => BTreeMap::new(),
             false => snapshot.earlier_failures(&releases).await?,
         };
+        let first = match releases.is_empty() {
+            true => BTreeMap::new(),
+            false => snapshot.control_plane_plans(now).await?,
+        };
+        let operations = snapshot.find(&Unended::OfPlans).await?;
         for row in approved {
-            let failure = failures.get(&row.plan.binding().release).copied();
-            if let Some(plan) = self.due(snapshot, row, failure, installation, now).await? {
+            let bound = row.plan.binding();
+            if operations.iter().any(|holder| waits_unread(bound, holder)) {
+                continue;
+            }
+            let stage = Stage::Commitment {
+                existing: None,
+                scope_holder: None,
+                rollout_holder: None,
+                earlier_failure: failures.get(&bound.release).copied(),
+                control_plane_plan: first.get(&bound.release).copied(),
+            };
+            if let Some(plan) = self.due(snapshot, row, stage, installation, now).await? {
                 plans.push(plan);
             }
         }
         Ok(Seen {
             now,
             epoch: installation.epoch,
-            operations: snapshot.find(&Unended::OfPlans).await?,
+            operations,
             unread: self.unread_for_drift(snapshot, now).await?,
             unaccounted: scopes
                 .into_iter()
@@ -123,7 +136,7 @@ impl<W: World> Controller<W> {
         &self,
         snapshot: &mut S,
         row: PlanRow,
-        earlier_failure: Option<EarlierFailure>,
+        stage: Stage<'static>,
         installation: Installation,
         now: DbTime,
     ) -> Result<Option<Plan<Approved>>, StoreError> {
@@ -163,12 +176,8 @@ impl<W: World> Controller<W> {
             },
             evidence: None,
             scope: &scope,
-            stage: Stage::Commitment {
-                existing: None,
-                scope_holder: None,
-                rollout_holder: None,
-                earlier_failure,
-            },
+            control_planes: &[],
+            stage,
         };
         Ok(may_gather(&self.parts.db.rules(), &facts).then_some(plan))
     }
@@ -182,7 +191,7 @@ impl<W: World> Controller<W> {
             .looked
             .retain(|operation, _| open.contains(operation));
         for row in seen.operations {
-            let due = Span::from(self.settings.recovery_interval);
+            let due = self.between_readings(&row, seen.now);
             let due = memory
                 .looked
                 .get(&row.id)
@@ -232,6 +241,19 @@ impl<W: World> Controller<W> {
         errands
     }
 
+    /// A reboot may be days away, and each reading adds to the timeline: a staged operation is read
+    /// more seldom as it gets older, until its machine is read as often as any other.
+    fn between_readings(&self, row: &OperationRow, now: DbTime) -> Span {
+        let shortest = Span::from(self.settings.recovery_interval);
+        if row.state != OperationState::Staged.as_str() {
+            return shortest;
+        }
+        let tenth = Span::micros((now - row.created_at).as_micros() / 10);
+        tenth
+            .min(Span::from(self.settings.drift_interval))
+            .max(shortest)
+    }
+
     /// Whether this process works on operations and plans at all.
     pub(crate) fn executes(&self) -> bool {
         self.parts.db.start_mode() == StartMode::Normal
@@ -252,8 +274,10 @@ impl<W: World> Controller<W> {
         };
         match state {
             OperationState::Committed | OperationState::Verifying => Some(Errand::Carry(owned)),
-            OperationState::Unresolved if due => Some(Errand::Carry(owned)),
-            OperationState::Unresolved => Some(Errand::Keep(owned)),
+            OperationState::Staged | OperationState::Unresolved if due => {
+                Some(Errand::Carry(owned))
+            }
+            OperationState::Staged | OperationState::Unresolved => Some(Errand::Keep(owned)),
             // Its answer could not be recorded: it stays so until its lease has lapsed.
             OperationState::Sending => None,
             OperationState::Completed
@@ -272,6 +296,14 @@ impl Errand {
             Self::TakeOver(row) | Self::Observe(row) => Some(row.id),
         }
     }
+}
+
+/// Whether a plan waits for the holder of its cluster's slot without a node being read for it:
+/// the wait is long, or every control plane would be read while one of them changes.
+fn waits_unread(bound: &Binding, holder: &OperationRow) -> bool {
+    let long = holder.state == OperationState::Staged.as_str();
+    let sends = bound.deadlines().is_some();
+    sends && holder.cluster == bound.cluster && (long || bound.delivery.control_plane)
 }
 
 const fn unread(_: StoreError) -> Stop {

@@ -11,6 +11,7 @@ pub mod attempt;
 mod carry;
 pub mod check;
 pub mod commitment;
+pub(crate) mod control_plane;
 mod drift;
 pub(crate) mod gather;
 mod keep;

@@ -98,6 +98,7 @@ fn resolvable<R: Rules>(
         Operation::Committed(_)
         | Operation::Sending(_)
         | Operation::Verifying(_)
+        | Operation::Staged(_)
         | Operation::Completed(_)
         | Operation::Rejected(_)
         | Operation::Failed(_)

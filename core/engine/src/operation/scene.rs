@@ -7,12 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use bronzeward_core::fence::{Fence, Generation};
 use bronzeward_core::head::AssignmentAt;
 use bronzeward_core::node_observation::{AccessVersion, Observation};
+use bronzeward_core::operation::control_plane::ControlPlane;
 use bronzeward_core::operation::preflight;
 use bronzeward_core::operation::preflight::{
     Current, Facts, NotAdmitted, SafeToRetryEntry, Stage, Standing, UseTimeCheck,
 };
 use bronzeward_core::operation::{Common, Operation, OperationState};
 use bronzeward_core::plan::Binding;
+use bronzeward_core::plan::delivery::Delivery;
 use bronzeward_core::principal::{By, Controller};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::Installation;
@@ -261,6 +263,18 @@ pub(crate) async fn whole<T: StoreReads>(
     Ok(Some((operation, marks)))
 }
 
+/// The reading that an operation's last request was sent on, where its delivery compares with it.
+pub(crate) async fn reading_before<T: StoreReads>(
+    rows: &mut T,
+    binding: &Binding,
+    operation: &Common,
+) -> Result<Option<Observation>, StoreError> {
+    match operation.attempts.last() {
+        Some(last) if binding.delivery != Delivery::default() => rows.read(last.evidence).await,
+        Some(_) | None => Ok(None),
+    }
+}
+
 /// An owner's own move under `rule`: the fence's terms and the state it leaves.
 pub(crate) fn own_move<R: Rules>(
     rules: &R,
@@ -303,6 +317,7 @@ pub(crate) fn facts<'a, W: World, T>(
     controller: &'a Controller,
     evidence: &'a Evidence,
     recorded: &'a [Observation],
+    control_planes: &'a [ControlPlane],
     stage: Stage<'a>,
 ) -> Facts<'a> {
     Facts {
@@ -324,6 +339,7 @@ pub(crate) fn facts<'a, W: World, T>(
                 recorded,
             }),
         scope: &scene.scope,
+        control_planes,
         stage,
     }
 }

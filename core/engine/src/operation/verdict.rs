@@ -4,7 +4,7 @@ use bronzeward_core::drift::Resolution;
 use bronzeward_core::node_observation::Observation;
 use bronzeward_core::operation::attempt::all_accounted_at;
 use bronzeward_core::operation::classify;
-use bronzeward_core::operation::classify::Classification;
+use bronzeward_core::operation::classify::{Classification, Undecided};
 use bronzeward_core::operation::{Operation, OperationState};
 use bronzeward_core::plan::AnyPlan;
 use bronzeward_core::release::Applied;
@@ -15,7 +15,7 @@ use bronzeward_words::id::ObservationId;
 use bronzeward_words::rules::{Rule, Rules as _};
 
 use crate::drift;
-use crate::operation::scene::{Last, Owned, Refused, Scene, own_move, scene};
+use crate::operation::scene::{Last, Owned, Refused, Scene, own_move, reading_before, scene};
 use crate::plan::applied;
 use crate::ports::Alert;
 use crate::ports::store::{
@@ -32,6 +32,8 @@ pub struct Judged {
     pub state: OperationState,
     /// Whether one more request is classified as safe, by this owner.
     pub retry: bool,
+    /// Whether what the node tries is to be confirmed now.
+    pub confirm: bool,
     /// To be raised now that the transaction has committed.
     pub alert: Option<Alert>,
 }
@@ -64,13 +66,16 @@ async fn judged<W: World>(
     let from = all_accounted_at(&common.attempts).unwrap_or(common.since);
     let rows = scene.open.rows();
     let observations = rows.find(&ObservedAfter(owned.machine, from)).await?;
-    let classification = classification(&rules, &scene, &operation, &observations);
+    let before = reading_before(rows, scene.row.plan.binding(), common).await?;
+    let classification = classification(&rules, &scene, &operation, &observations, before.as_ref());
     let verdict = match verdict(&scene, operation, marks.outdating, classification) {
         Ok(verdict) => verdict,
         Err(state) => {
             let nothing = Judged {
                 state,
                 retry: matches!(classification, Classification::SafeToRetry(_)),
+                confirm: state == OperationState::Verifying
+                    && classification == Classification::Unresolved(Undecided::Unconfirmed),
                 alert: None,
             };
             return scene.open.done(nothing);
@@ -80,6 +85,7 @@ async fn judged<W: World>(
     scene.open.done(Judged {
         state: verdict.to,
         retry: verdict.outcome == Outcome::SafeToRetry,
+        confirm: false,
         alert,
     })
 }
@@ -89,6 +95,7 @@ fn classification<R: bronzeward_words::rules::Rules, T>(
     scene: &Scene<T>,
     operation: &Operation,
     observations: &[Observation],
+    before: Option<&Observation>,
 ) -> Classification {
     let common = operation.common();
     let (epoch, now) = (scene.installation.epoch, scene.now);
@@ -103,6 +110,7 @@ fn classification<R: bronzeward_words::rules::Rules, T>(
             binding: bound,
             attempts: &common.attempts,
             observations,
+            before,
             since: common.since,
             authorised: authority.is_empty(),
             authority_gone: gone(scene),
@@ -176,6 +184,25 @@ fn verdict<T>(
             let _failed = operation.fail(proof, revision);
             let observation = Some(proof.observation());
             Ok(moves(OperationState::Failed, Outcome::Failed, observation))
+        }
+        (Operation::Staged(operation), Classification::Completed(proof)) => {
+            let _completed = operation.complete(proof, revision);
+            Ok(completes(scene, from, proof))
+        }
+        (Operation::Staged(operation), Classification::Failed(proof)) => {
+            let _failed = operation.fail(proof, revision);
+            let observation = Some(proof.observation());
+            Ok(moves(OperationState::Failed, Outcome::Failed, observation))
+        }
+        (Operation::Verifying(operation), Classification::Staged(proof)) => {
+            let _staged = operation.stage(proof, revision);
+            let observation = Some(proof.observation());
+            Ok(moves(OperationState::Staged, Outcome::Staged, observation))
+        }
+        (Operation::Unresolved(operation), Classification::Staged(proof)) => {
+            let _staged = operation.stage(proof, revision);
+            let observation = Some(proof.observation());
+            Ok(moves(OperationState::Staged, Outcome::Staged, observation))
         }
         (Operation::Unresolved(operation), Classification::Rejected(proof)) => {
             let _rejected = operation.reject(proof, revision);

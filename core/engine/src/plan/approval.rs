@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use bronzeward_core::act::{ActDraft, Action};
 use bronzeward_core::plan::{AnyPlan, Approval, ApproveRefusal, Plan};
 use bronzeward_core::principal::authority::{Origins, actor_stands, self_approval};
+use bronzeward_core::problem::Member;
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
@@ -45,12 +46,13 @@ pub struct IdentityRevoked {
 }
 
 impl<W: World> Requests<'_, W> {
-    /// Approves a plan in the current epoch.
+    /// Approves a plan in the current epoch. The answer is made of the approval and the plan's
+    /// evidence.
     pub async fn approve_plan(
         &self,
         admitted: &Admitted,
         plan: PlanId,
-        render: impl Fn(&Approval) -> Rendered + Clone + Send + Sync,
+        render: impl Fn(&Approval, &Member) -> Rendered + Clone + Send + Sync,
     ) -> Result<Answer, Refused> {
         let (rules, id) = (self.db.rules(), self.db.mint());
         let act = self.db.mint();
@@ -69,7 +71,7 @@ impl<W: World> Requests<'_, W> {
                 .iter()
                 .any(|row| row.principal.id == approver && row.principal.revoked_at.is_some());
             actor_stands(&rules, revoked).map_err(|_| identity_revoked())?;
-            let (mut open, row) = hold_state(&rules, tx, plan, missing).await?;
+            let (mut open, mut row) = hold_state(&rules, tx, plan, missing).await?;
             scope(&machine, None)
                 .accounted_for(&rules)
                 .map_err(|refused| Problem::recovery_mode_active(refused.machine))?;
@@ -91,6 +93,7 @@ impl<W: World> Requests<'_, W> {
                 self_approval: marks,
                 unseen_overwrite: row.plan.binding().is_revert(),
             };
+            let evidence = std::mem::replace(&mut row.evidence, Member::Null);
             let before = row.plan.revision();
             let approved = AnyPlan::Approved(approve(&rules, row, approval.clone(), at)?);
             let rows = acting.rows();
@@ -109,7 +112,7 @@ impl<W: World> Requests<'_, W> {
             };
             let entry = acting.entry(&data).about(plan);
             acting.append(machine.id, entry).await?;
-            Ok(acting.settle(render(&approval)))
+            Ok(acting.settle(render(&approval, &evidence)))
         });
         let outcome = outcome.await;
         outcome.map_err(|not_done| match not_done {

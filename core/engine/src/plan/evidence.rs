@@ -278,6 +278,8 @@ pub fn of_application(
 ) -> Member {
     let mut members = compared_members(difference);
     members.push(("unseenOverwrite", Member::Bool(unseen)));
+    let suggested = super::mode::suggested(difference);
+    members.extend(suggested.map(|mode| ("suggestedMode", Member::text(mode))));
     with_validation(members, release, machine)
 }
 

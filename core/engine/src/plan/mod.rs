@@ -7,6 +7,7 @@
 pub mod approval;
 pub mod evidence;
 pub(crate) mod hold;
+mod mode;
 pub mod sides;
 pub mod waiting;
 pub mod withdrawal;
@@ -35,8 +36,9 @@ use crate::drift;
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
 use crate::ports::store::{
-    AssignmentOf, Decided, DriftOf, Insert, LockMode, Page, Paged, PlanFilter, PlanReads,
-    PlanRecord, PlanRow, PlannedMachine, PlannedRelease, Read, Snapshot, StoreError, StoreReads,
+    AssignmentOf, ControlPlaneReads, Decided, DriftOf, Insert, LockMode, Page, Paged, PlanFilter,
+    PlanReads, PlanRecord, PlanRow, PlannedMachine, PlannedRelease, Read, Snapshot, StoreError,
+    StoreReads,
 };
 use crate::principal::actor::held_actor;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, unreadable};
@@ -163,6 +165,7 @@ impl<W: World> Planner<'_, W> {
                     false => applied_base(open.rows(), &machine).await?,
                 };
                 let head = heads.into_iter().next().map(crate::tx::Held::into_row);
+                let planes = open.rows().control_planes(machine.cluster).await?;
                 let drifted = drift.is_some();
                 let (terms, covered) = decide(
                     &rules,
@@ -170,7 +173,7 @@ impl<W: World> Planner<'_, W> {
                     limits,
                     &machine,
                     &release,
-                    (drift, base),
+                    (drift, base, planes.contains(&machine.id)),
                     head,
                 )?;
                 let evidence =
@@ -219,7 +222,7 @@ fn decide<R: Rules>(
     limits: &PlanLimits,
     machine: &MachineRow,
     release: &PlannedRelease,
-    (drift, applied_base): (Option<OpenDrift>, Option<ImportBaseRevisionId>),
+    (drift, applied_base, control_plane): (Option<OpenDrift>, Option<ImportBaseRevisionId>, bool),
     head: Option<HeadRow>,
 ) -> Result<(NewPlan, PlannedMachine), Box<Problem>> {
     let covered = release
@@ -241,6 +244,7 @@ fn decide<R: Rules>(
         desired: machine.state.desired,
         applied: applied.as_ref(),
         applied_base,
+        control_plane,
         drift_digest: drift.map(|drift| drift.observed_digest),
         assignment_head: head.as_ref().and_then(assignment_at),
     };
@@ -250,7 +254,7 @@ fn decide<R: Rules>(
     ) {
         (Ok(terms), Some(covered)) => Ok((terms, covered.clone())),
         (Ok(_), None) => Err(Box::new(not_covered(release.id, machine.id))),
-        (Err(refusal), _) => Err(Box::new(refused(machine.cluster, &refusal))),
+        (Err(refusal), _) => Err(Box::new(refused(&refusal))),
     }
 }
 
@@ -292,6 +296,9 @@ fn evidence(
         return Err(Box::new(problem));
     }
     let difference = &prepared.difference;
+    if let Some(problem) = mode::refused(input.requested.mode, difference) {
+        return Err(Box::new(problem));
+    }
     Ok(evidence::of_application(
         release, covered, difference, drifted,
     ))
@@ -367,18 +374,13 @@ pub(crate) fn without_execution() -> Problem {
         .say("whose lengths of time this needs. Ask a process that has one.")
 }
 
-fn refused(cluster: ClusterId, refusal: &CreateRefusal) -> Problem {
+fn refused(refusal: &CreateRefusal) -> Problem {
     match refusal {
         CreateRefusal::Unaccounted(scope) => Problem::recovery_mode_active(scope.machine),
         CreateRefusal::Retired => Problem::conflict("The machine is decommissioned."),
         CreateRefusal::NotCovered { release, machine } => not_covered(*release, *machine),
         CreateRefusal::NoMaximum => without_execution(),
         CreateRefusal::Duration(refusal) => duration(*refusal),
-        CreateRefusal::UnsupportedTarget => Problem::validation("unsupported-target")
-            .say("The machine is a control plane, and control planes are not changed yet: ")
-            .say("a plan can only adopt what one runs. Plan the change for workers, or apply ")
-            .say("it there with talosctl and import the machine again.")
-            .naming("cluster", cluster),
         CreateRefusal::NotDesired { desired } => {
             let problem = Problem::conflict("The release is not the machine's Desired.")
                 .say(" A later release covers the machine: plan with that one.");

@@ -3,13 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::OperationState;
+use bronzeward_core::operation::control_plane::{ControlPlane, Objection, objections};
 use bronzeward_core::plan::AnyPlan;
 use bronzeward_core::plan::waiting::{Holder, MachineFacts, PlanFacts, Waiting};
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{MachineId, PlanId};
+use bronzeward_words::rules::Enforced;
 
+use crate::operation::control_plane;
 use crate::ports::store::{EntryInto, PlanRow, Standing, StoreError, StoreReads, Unended};
 use crate::rows::{MachineRow, OperationRow};
 
@@ -38,6 +41,7 @@ impl Scene {
             operation: found.id,
             since: found.created_at,
             unresolved: found.state == OperationState::Unresolved.as_str(),
+            staged: found.state == OperationState::Staged.as_str(),
         })
     }
 
@@ -103,6 +107,9 @@ pub async fn plans<S: StoreReads>(
         true => BTreeMap::new(),
         false => snapshot.earlier_failures(&releases).await?,
     };
+    let at = snapshot.clock().await?;
+    let first = snapshot.control_plane_plans(at).await?;
+    let mut planes = BTreeMap::new();
     let mut published = BTreeMap::new();
     let mut waits = BTreeMap::new();
     let none = Standing::default();
@@ -119,6 +126,10 @@ pub async fn plans<S: StoreReads>(
             let row = snapshot.read(release).await?;
             published.insert(release, row.map(|row| row.at));
         }
+        if bound.delivery.control_plane && !planes.contains_key(&bound.cluster) {
+            let recorded = control_plane::recorded(snapshot, bound).await?;
+            planes.insert(bound.cluster, recorded);
+        }
         let standing = standings.get(&machine.id).unwrap_or(&none);
         let facts = PlanFacts {
             epoch: scene.installation.epoch,
@@ -127,10 +138,24 @@ pub async fn plans<S: StoreReads>(
             machine: scene.of(machine, standing),
             cluster: scene.holder(|operation| operation.cluster == bound.cluster),
             failure: failures.get(&bound.release).copied(),
+            control_plane_plan: first.get(&bound.release).copied(),
+            objection: planes
+                .get(&bound.cluster)
+                .and_then(|all| objection(plan, all)),
         };
         if let Some(waiting) = facts.waiting(plan) {
             waits.insert(bound.id, waiting);
         }
     }
     Ok(waits)
+}
+
+/// What the control planes hold against a plan, once each was read since its approval.
+fn objection(plan: &AnyPlan, all: &[ControlPlane]) -> Option<Objection> {
+    let approved = plan.approval()?.at;
+    let began = |one: &ControlPlane| Some(one.reading.as_ref()?.started.started_at);
+    if all.iter().any(|one| began(one) < Some(approved)) {
+        return None;
+    }
+    objections(&Enforced, plan.binding(), all, approved).pop_first()
 }

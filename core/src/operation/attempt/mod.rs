@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use crate::fence::Fence;
 use crate::machine::Endpoint;
 use crate::node_observation::{AccessVersion, Observation};
+use crate::plan::delivery::Mode;
 use crate::principal::Signed;
 use crate::revision::TimelineRevision;
 use crate::time::{DbTime, Span};
@@ -141,12 +142,16 @@ impl Attempt {
 /// An attempt that its transaction is about to record. The value that a client sends by
 /// is `Committed<Recorded>`, which only a committed transaction gives.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Recorded(Attempt);
+pub struct Recorded(Attempt, Mode);
 
 impl Recorded {
     /// Only a comparison that admitted an attempt makes one.
-    pub fn admitted(_admission: &crate::operation::preflight::Admission, attempt: Attempt) -> Self {
-        Self(attempt)
+    pub fn admitted(admission: &crate::operation::preflight::Admission, attempt: Attempt) -> Self {
+        Self(attempt, admission.mode())
+    }
+
+    pub const fn mode(&self) -> Mode {
+        self.1
     }
 
     pub const fn attempt(&self) -> &Attempt {

@@ -4,6 +4,11 @@
 //! an operation takes one. Absence of evidence classifies nothing: with no reading and
 //! no answer the outcome is `Unresolved`.
 
+mod health;
+mod modes;
+
+pub(super) use modes::proves_try;
+
 use crate::node_observation::{Observation, Postconditions};
 use crate::operation::attempt::{Attempt, ResponseClass, all_accounted_at};
 use crate::operation::preflight::attempts_left;
@@ -22,6 +27,8 @@ pub struct Evidence<'a> {
     pub attempts: &'a [Attempt],
     /// The machine's recorded observations, of every purpose.
     pub observations: &'a [Observation],
+    /// The reading that the last request was sent on, where the plan's delivery compares with it.
+    pub before: Option<&'a Observation>,
     /// The entry that put the operation where it is: a reading must have begun after it.
     pub since: TimelineRevision,
     /// Whether the plan is approved, unexpired and neither cancelled nor revoked now.
@@ -46,6 +53,12 @@ pub struct Completion {
 pub struct Failure {
     observation: ObservationId,
     digest: Option<ConfigDigest>,
+}
+
+/// The node runs what it ran, and has saved the artifact for its next boot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Saved {
+    observation: ObservationId,
 }
 
 /// Every attempt was refused by a class proven to precede any change.
@@ -88,6 +101,12 @@ impl Failure {
     }
 }
 
+impl Saved {
+    pub const fn observation(&self) -> ObservationId {
+        self.observation
+    }
+}
+
 impl Rejection {
     pub const fn attempts(&self) -> usize {
         self.attempts
@@ -126,12 +145,17 @@ pub enum Undecided {
     Unhealthy,
     /// Nothing was sent, the node is as it was, and the gate is closed.
     GateClosed,
+    /// The node tries the artifact, and may still take it back.
+    Trying,
+    /// The same, and it has shown that it works with it: a confirmation is due.
+    Unconfirmed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use]
 pub enum Classification {
     Completed(Completion),
+    Staged(Saved),
     Rejected(Rejection),
     Failed(Failure),
     SafeToRetry(SafeToRetry),
@@ -166,6 +190,7 @@ pub fn classify<R: Rules>(rules: &R, evidence: &Evidence<'_>) -> Classification 
     };
     match ended {
         Some(Ended::Completed(completion)) => Classification::Completed(completion),
+        Some(Ended::Staged(saved)) => Classification::Staged(saved),
         Some(Ended::Blocked(why)) => Classification::Unresolved(why),
         Some(Ended::Contradicts(failure)) => match retry(rules, evidence, after) {
             Retry::Safe(safe) => Classification::SafeToRetry(safe),
@@ -193,8 +218,18 @@ fn rejected<R: Rules>(rules: &R, attempts: &[Attempt]) -> Option<Rejection> {
 
 enum Ended {
     Completed(Completion),
+    Staged(Saved),
     Contradicts(Failure),
     Blocked(Undecided),
+}
+
+impl Ended {
+    const fn contradicted_by(observation: &Observation) -> Self {
+        Self::Contradicts(Failure {
+            observation: observation.started.id,
+            digest: observation.digest(),
+        })
+    }
 }
 
 /// What the completion observation with the highest basis that decides anything says.
@@ -217,98 +252,33 @@ fn completion<R: Rules>(
     readings
         .into_iter()
         .rev()
-        .find_map(|observation| judge(rules, evidence, observation))
+        .find_map(|observation| match judge(rules, evidence, observation)? {
+            blocked @ Ended::Blocked(_) => Some(blocked),
+            end => Some(ended(rules, evidence, observation, end)),
+        })
 }
 
 /// One completion observation against the bound postconditions; none where a value it
 /// would need was not read.
 fn judge<R: Rules>(rules: &R, evidence: &Evidence<'_>, observation: &Observation) -> Option<Ended> {
     let bound = evidence.binding;
-    let failure = |digest| {
-        Some(ended(
-            rules,
-            evidence,
-            observation,
-            Ended::Contradicts(Failure {
-                observation: observation.started.id,
-                digest,
-            }),
-        ))
-    };
-    let digest = observation.digest();
+    let failure = Some(Ended::contradicted_by(observation));
     match observation.identity_mismatch(&bound.identity) {
         Ok(None) => {}
-        Ok(Some(_)) if !rules.holds(Rule::CompletionIdentity, false) => return failure(digest),
+        Ok(Some(_)) if !rules.holds(Rule::CompletionIdentity, false) => return failure,
         Err(_) if !rules.holds(Rule::CompletionIdentity, false) => return None,
         Ok(Some(_)) | Err(_) => {}
     }
     let assigned = observation.started.assignment == bound.assignment;
     if !rules.holds(Rule::CompletionAssignment, assigned) {
-        return failure(digest);
+        return failure;
     }
-    let seen = digest?;
-    if !rules.holds(Rule::CompletionDigest, seen == bound.artifact_digest) {
-        return failure(digest);
+    let digest = observation.digest()?;
+    if !rules.holds(Rule::CompletionDigest, digest == bound.artifact_digest) {
+        return modes::not_in_force(rules, evidence, observation);
     }
-    let healthy = observation
-        .values
-        .health
-        .value()
-        .map(|health| health.is_bound());
-    match healthy {
-        Some(true) => {}
-        Some(false) if !rules.holds(Rule::CompletionHealth, false) => {
-            return if unhealthy(rules, evidence, observation) {
-                failure(digest)
-            } else {
-                still_settling(evidence, observation)
-            };
-        }
-        None if !rules.holds(Rule::CompletionHealth, false) => return None,
-        Some(false) | None => {}
-    }
-    Some(ended(
-        rules,
-        evidence,
-        observation,
-        Ended::Completed(Completion {
-            observation: observation.started.id,
-            digest: seen,
-        }),
-    ))
-}
-
-/// Whether bad health is this operation's last word: the last completion observation
-/// begun before the verification deadline, and the deadline has passed.
-fn unhealthy<R: Rules>(rules: &R, evidence: &Evidence<'_>, observation: &Observation) -> bool {
-    let Some(deadline) = deadline(evidence) else {
-        return false;
-    };
-    let in_time = |other: &Observation| other.started.started_at < deadline;
-    let last = !evidence.observations.iter().any(|other| {
-        other.started.purpose == Purpose::Completion
-            && other.basis(rules) > observation.basis(rules)
-            && in_time(other)
-    });
-    rules.holds(
-        Rule::HealthFailsAtDeadlineOnly,
-        last && in_time(observation) && evidence.now >= deadline,
-    )
-}
-
-/// Bad health that is not the last word: it decides nothing, and what was read after the
-/// deadline does not even speak.
-fn still_settling(evidence: &Evidence<'_>, observation: &Observation) -> Option<Ended> {
-    deadline(evidence)
-        .is_some_and(|deadline| observation.started.started_at < deadline)
-        .then_some(Ended::Blocked(Undecided::Unhealthy))
-}
-
-fn deadline(evidence: &Evidence<'_>) -> Option<DbTime> {
-    evidence
-        .attempts
-        .last()
-        .map(|attempt| attempt.verification_deadline)
+    modes::not_kept(rules, evidence, observation)
+        .or_else(|| health::judge(rules, evidence, observation, digest))
 }
 
 /// An end, unless a recorded observation with a higher basis says otherwise.

@@ -42,6 +42,7 @@ fn judge<R: Rules>(rules: &R, world: &World) -> Classification {
         rules,
         &Evidence {
             binding: &binding,
+            before: None,
             attempts: &world.attempts,
             observations: &world.observations,
             since: TimelineRevision(world.since),

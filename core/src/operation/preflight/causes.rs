@@ -32,6 +32,7 @@ impl NotAdmitted {
             PreflightCheck::PlanAuthorised
             | PreflightCheck::PlanUpToDate
             | PreflightCheck::NodeAsExpected
+            | PreflightCheck::ControlPlanesHealthy
             | PreflightCheck::GateOpen => true,
             PreflightCheck::PlanNotCarriedOut
             | PreflightCheck::MachineFree

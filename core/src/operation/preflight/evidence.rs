@@ -3,6 +3,7 @@
 use super::causes::Causes;
 use super::{ArtifactCheck, Evidence, Facts, Stage};
 use crate::node_observation::{AccessVersion, Observation, Postconditions, Read};
+use crate::operation::classify::proves_try;
 use crate::principal::Controller;
 use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{PreflightCause, Purpose};
@@ -84,9 +85,16 @@ fn node<R: Rules>(causes: &mut Causes<'_, R>, facts: &Facts<'_>, observation: &O
         running.is_some_and(|running| running.contract == bound.renderer.contract),
         unread(running.is_some(), PreflightCause::AnotherTalosMinor),
     );
+    if let Some((from, before)) = facts.confirmation() {
+        let proven = proves_try(causes.rules(), bound, from, before, observation);
+        causes.ask(Rule::TryProven, proven, PreflightCause::TryNotProven);
+        return;
+    }
+    // A node that tries the artifact twice goes back to the artifact.
+    let repeatable = bound.delivery.mode.try_timeout().is_none();
     let retry = match facts.stage {
         Stage::Commitment { .. } => false,
-        Stage::Attempt { attempts, .. } => !attempts.is_empty(),
+        Stage::Attempt { attempts, .. } => repeatable && !attempts.is_empty(),
     };
     let digest = observation.digest();
     let artifact = digest == Some(bound.artifact_digest);

@@ -5,6 +5,7 @@ use crate::fence::{Fence, Generation};
 use crate::head::AssignmentAt;
 use crate::node_observation::{AccessVersion, Observation, Read};
 use crate::operation::attempt::Attempt;
+use crate::operation::control_plane::ControlPlane;
 use crate::plan::{AnyPlan, Binding};
 use crate::principal::Controller;
 use crate::recovery::epoch::ProcessEpoch;
@@ -102,6 +103,8 @@ pub enum Stage<'a> {
         rollout_holder: Option<OperationId>,
         /// Read after the holder: an operation that ends meanwhile is one or the other.
         earlier_failure: Option<EarlierFailure>,
+        /// A control plane's plan of the same release that can still be carried out.
+        control_plane_plan: Option<PlanId>,
     },
     Attempt {
         operation: OperationId,
@@ -122,6 +125,11 @@ pub enum AttemptFrom<'a> {
     Unresolved {
         classified: Option<&'a SafeToRetryEntry>,
         latest: TimelineRevision,
+    },
+    /// The node has accepted. Only a configuration that it tries is sent again, to confirm it.
+    Verifying {
+        /// The reading that the accepted request was sent on.
+        before: Option<&'a Observation>,
     },
     /// Every other state: nothing is sent from it.
     Other,
@@ -151,5 +159,24 @@ pub struct Facts<'a> {
     /// show what the plan expects.
     pub evidence: Option<Evidence<'a>>,
     pub scope: &'a Scope,
+    /// Those of the cluster, where the plan is for one of them.
+    pub control_planes: &'a [ControlPlane],
     pub stage: Stage<'a>,
+}
+
+impl Facts<'_> {
+    /// Where a confirmation is being admitted: from when a reading can justify it, and the reading
+    /// from before the try.
+    pub(super) fn confirmation(&self) -> Option<(DbTime, Option<&Observation>)> {
+        let Stage::Attempt {
+            state: AttemptFrom::Verifying { before },
+            attempts,
+            ..
+        } = self.stage
+        else {
+            return None;
+        };
+        let from = self.binding.delivery.mode.confirmable_from(attempts)?;
+        Some((from, before))
+    }
 }

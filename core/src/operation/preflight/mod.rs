@@ -22,6 +22,8 @@ pub use failure::{ContinueRefusal, EarlierFailure, continues};
 
 use crate::fence::{Fence, Stale};
 use crate::operation::attempt::Attempt;
+use crate::operation::control_plane::objections;
+use crate::plan::delivery::Mode;
 use crate::plan::{AnyPlan, Binding, RevokedBy};
 use crate::time::DbTime;
 use bronzeward_words::PreflightCause;
@@ -32,6 +34,7 @@ use bronzeward_words::rules::{Rule, Rules};
 #[derive(Debug)]
 pub struct Admission {
     retry: bool,
+    mode: Mode,
 }
 
 impl Admission {
@@ -40,9 +43,17 @@ impl Admission {
         self.retry
     }
 
+    /// How the request that it admits is sent.
+    pub const fn mode(&self) -> Mode {
+        self.mode
+    }
+
     /// An adoption's requirements are its own.
     pub(crate) const fn of_adoption() -> Self {
-        Self { retry: false }
+        Self {
+            retry: false,
+            mode: Mode::NoReboot,
+        }
     }
 }
 
@@ -53,6 +64,10 @@ pub fn compare<R: Rules>(rules: &R, facts: &Facts<'_>) -> Result<Admission, NotA
     causes.ask_all(Rule::BindingUnchanged, binding(rules, facts));
     causes.ask_all(Rule::EvidenceHolds, evidence::against(rules, facts));
     causes.ask_all(Rule::GateOpen, gate(rules, facts));
+    let oldest = facts.now - facts.binding.max_observation_age;
+    let objections = objections(rules, facts.binding, facts.control_planes, oldest);
+    causes.add(objections.iter().map(|objection| objection.cause));
+    let confirms = facts.confirmation().is_some();
     let retry = match facts.stage {
         Stage::Commitment {
             existing,
@@ -80,6 +95,11 @@ pub fn compare<R: Rules>(rules: &R, facts: &Facts<'_>) -> Result<Admission, NotA
                 goes_on(facts),
                 PreflightCause::EarlierFailure,
             );
+            causes.ask(
+                Rule::ControlPlanesFirst,
+                in_turn(facts),
+                PreflightCause::ControlPlanesFirst,
+            );
             false
         }
         Stage::Attempt {
@@ -98,7 +118,7 @@ pub fn compare<R: Rules>(rules: &R, facts: &Facts<'_>) -> Result<Admission, NotA
             );
             causes.ask(
                 Rule::AttemptsLeft,
-                attempts_left(facts.binding, attempts.len()),
+                confirms || attempts_left(facts.binding, attempts.len()),
                 PreflightCause::NoAttemptLeft,
             );
             !attempts.is_empty()
@@ -107,7 +127,11 @@ pub fn compare<R: Rules>(rules: &R, facts: &Facts<'_>) -> Result<Admission, NotA
     let process = facts.process.admits(rules, facts.epoch);
     causes.add(process.err().map(|_| PreflightCause::EpochSuperseded));
     causes.refuse()?;
-    Ok(Admission { retry })
+    let mode = match confirms {
+        true => Mode::NoReboot,
+        false => facts.binding.delivery.mode,
+    };
+    Ok(Admission { retry, mode })
 }
 
 /// Whether any artifact or credential may be read for the plan: it has its authority, the gate is
@@ -116,6 +140,17 @@ pub fn may_gather<R: Rules>(rules: &R, facts: &Facts<'_>) -> bool {
     rules.holds(Rule::PlanAuthorises, authority(rules, facts).is_empty())
         && rules.holds(Rule::GateOpen, gate(rules, facts).is_empty())
         && rules.holds(Rule::EarlierFailureWaits, goes_on(facts))
+        && rules.holds(Rule::ControlPlanesFirst, in_turn(facts))
+}
+
+/// Whether no control plane is to get the release before the plan's machine does.
+const fn in_turn(facts: &Facts<'_>) -> bool {
+    match facts.stage {
+        Stage::Commitment {
+            control_plane_plan, ..
+        } => facts.binding.delivery.control_plane || control_plane_plan.is_none(),
+        Stage::Attempt { .. } => true,
+    }
 }
 
 /// Whether no earlier failure of its release holds the plan back. A committed one goes on:
@@ -260,7 +295,10 @@ fn owner<R: Rules>(
             classified.is_some_and(|entry| entry.generation == token.generation),
             PreflightCause::NotSafeToRetry,
         ),
-        AttemptFrom::Other => causes.add([PreflightCause::StateSendsNothing]),
+        AttemptFrom::Verifying { .. } if facts.confirmation().is_some() => {}
+        AttemptFrom::Verifying { .. } | AttemptFrom::Other => {
+            causes.add([PreflightCause::StateSendsNothing])
+        }
     }
     let stale = held.admits(rules, token, facts.epoch).err();
     causes.add(stale.map(|stale| match stale {
@@ -277,6 +315,9 @@ fn since_classification(state: AttemptFrom<'_>, attempts: &[Attempt]) -> bool {
         AttemptFrom::Unresolved { classified, latest } if !attempts.is_empty() => {
             classified.is_none_or(|entry| latest <= entry.revision)
         }
-        AttemptFrom::Unresolved { .. } | AttemptFrom::Committed | AttemptFrom::Other => true,
+        AttemptFrom::Unresolved { .. }
+        | AttemptFrom::Committed
+        | AttemptFrom::Verifying { .. }
+        | AttemptFrom::Other => true,
     }
 }

@@ -133,6 +133,7 @@ fn check<R: Rules>(rules: &R, world: &World, commits: bool) -> Result<bool, NotA
             existing: world.existing,
             scope_holder: world.scope_holder,
             rollout_holder: world.rollout_holder,
+            control_plane_plan: None,
             earlier_failure: world.earlier_failure,
         }
     } else {
@@ -153,6 +154,7 @@ fn check<R: Rules>(rules: &R, world: &World, commits: bool) -> Result<bool, NotA
     };
     let facts = Facts {
         binding: &world.binding,
+        control_planes: &[],
         now: at(world.now),
         epoch: world.epoch,
         recovery_mode: world.recovery_mode,
@@ -621,6 +623,7 @@ fn without_evidence_nothing_is_sent_and_a_revoked_plan_gathers_none() {
     let controller = controller();
     let facts = Facts {
         binding: &world.binding,
+        control_planes: &[],
         now: at(world.now),
         epoch: epoch(),
         recovery_mode: false,
@@ -638,6 +641,7 @@ fn without_evidence_nothing_is_sent_and_a_revoked_plan_gathers_none() {
             existing: None,
             scope_holder: None,
             rollout_holder: None,
+            control_plane_plan: None,
             earlier_failure: None,
         },
     };
@@ -663,6 +667,7 @@ fn without_evidence_nothing_is_sent_and_a_revoked_plan_gathers_none() {
             existing: None,
             scope_holder: None,
             rollout_holder: None,
+            control_plane_plan: None,
             earlier_failure: Some(failed),
         },
         ..facts

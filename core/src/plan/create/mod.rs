@@ -1,5 +1,6 @@
 //! Creating a plan: what may be planned, and what the plan then binds.
 
+use super::delivery::Delivery;
 use super::{Binding, Deadlines, Plan, PlanLimits, Proposed, Requested};
 use crate::head::AssignmentAt;
 use crate::machine::{Endpoint, MachineIdentity};
@@ -102,6 +103,8 @@ pub struct CreateFacts<'a> {
     pub covered: Option<&'a ReleaseMachineFacts>,
     pub desired: Option<ReleaseId>,
     pub applied: Option<&'a Applied>,
+    /// The machine is known as a control plane, whatever the release makes of it.
+    pub control_plane: bool,
     /// The import base of Applied's release, read for an adoption.
     pub applied_base: Option<ImportBaseRevisionId>,
     /// The observed digest of the open drift record, if there is one.
@@ -125,8 +128,6 @@ pub enum CreateRefusal {
     NoMaximum,
     /// 400 `invalid-request` from the transaction.
     Duration(DurationRefusal),
-    /// 422 `validation-failed`, rule `unsupported-target`.
-    UnsupportedTarget,
     /// 409 `conflict` naming the Desired release.
     NotDesired { desired: Option<ReleaseId> },
     /// 409 `conflict`: nothing to compare the node with.
@@ -142,6 +143,7 @@ pub enum CreateRefusal {
 #[must_use]
 pub struct NewPlan {
     terms: Terms,
+    delivery: Delivery,
     pre_dispatch_digest: ConfigDigest,
     facts: Bound,
     expires_in: Span,
@@ -190,6 +192,13 @@ pub fn create<R: Rules>(
         machine: facts.machine,
     })?;
     let (terms, pre_dispatch_digest) = Terms::decide(rules, kind, facts, covered, deadlines)?;
+    let control_plane = facts.control_plane || covered.machine_type == MachineType::ControlPlane;
+    let delivery = match terms.deadlines() {
+        Some(deadlines) => {
+            Delivery::of(requested, deadlines, control_plane).map_err(CreateRefusal::Duration)?
+        }
+        None => Delivery::default(),
+    };
     let head_revision = facts.assignment_head.and_then(|(_, revision)| revision);
     let current = covered.assignment == head_revision;
     if !rules.holds(Rule::PlanAssignmentCurrent, current) {
@@ -199,6 +208,7 @@ pub fn create<R: Rules>(
     let length = |value: Option<i64>, default| Span::seconds(value.unwrap_or(default));
     Ok(NewPlan {
         terms,
+        delivery,
         pre_dispatch_digest,
         facts: Bound {
             cluster: facts.cluster,
@@ -289,6 +299,7 @@ impl NewPlan {
             machine,
             release,
             terms: self.terms,
+            delivery: self.delivery,
             artifact_digest: covered.artifact_digest,
             renderer,
             key: covered.key,

@@ -55,11 +55,13 @@ struct World {
     drift_digest: Option<ConfigDigest>,
     assignment_head: Option<(AssignmentAt, Option<AssignmentRevisionId>)>,
     limits: PlanLimits,
+    control_plane: bool,
 }
 
 fn world() -> World {
     World {
         limits: LIMITS,
+        control_plane: false,
         identity: identity(),
         scope: scope(None),
         renderer: binding().renderer,
@@ -78,6 +80,7 @@ fn made<R: Rules>(
     requested: Requested,
 ) -> Result<Binding, CreateRefusal> {
     let facts = CreateFacts {
+        control_plane: world.control_plane,
         cluster: ClusterId::from_bits(1),
         machine: MachineId::from_bits(1),
         identity: &world.identity,
@@ -118,6 +121,24 @@ fn an_apply_plan_expects_applied_and_takes_the_deployments_defaults() {
     let deadlines = bound.deadlines().unwrap();
     assert_eq!(deadlines.transport, Span::seconds(60));
     assert_eq!(deadlines.max_attempts, 3);
+}
+
+#[test]
+fn a_control_plane_that_the_release_makes_a_worker_still_waits_for_etcd() {
+    for control_plane in [false, true] {
+        let world = World {
+            control_plane,
+            ..world()
+        };
+        let bound = made(
+            &Enforced,
+            &world,
+            PlanKind::ApplyConfig,
+            Requested::default(),
+        )
+        .unwrap();
+        assert_eq!(bound.delivery.control_plane, control_plane);
+    }
 }
 
 #[test]
@@ -177,13 +198,6 @@ fn each_refusal_of_a_plan_refuses_alone() {
         )),
         ..world()
     };
-    let control_plane = World {
-        covered: Some(ReleaseMachineFacts {
-            machine_type: MachineType::ControlPlane,
-            ..covered()
-        }),
-        ..world()
-    };
     let undesired = World {
         desired: Some(ReleaseId::from_bits(5)),
         ..world()
@@ -205,12 +219,6 @@ fn each_refusal_of_a_plan_refuses_alone() {
             PlanKind::ApplyConfig,
             CreateRefusal::AssignmentMoved,
             Rule::PlanAssignmentCurrent,
-        ),
-        (
-            control_plane,
-            PlanKind::ApplyConfig,
-            CreateRefusal::UnsupportedTarget,
-            Rule::PlanWorkersOnly,
         ),
         (
             undesired,

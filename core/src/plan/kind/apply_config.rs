@@ -4,7 +4,6 @@ use super::Terms;
 use crate::plan::{CreateFacts, CreateRefusal, Deadlines, ReleaseMachineFacts};
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::rules::{Rule, Rules};
-use bronzeward_words::talos::MachineType;
 
 /// Its terms, and what the node must show before the artifact is sent.
 pub(super) fn terms<R: Rules>(
@@ -13,10 +12,6 @@ pub(super) fn terms<R: Rules>(
     covered: &ReleaseMachineFacts,
     deadlines: Deadlines,
 ) -> Result<(Terms, ConfigDigest), CreateRefusal> {
-    let worker = covered.machine_type == MachineType::Worker;
-    if !rules.holds(Rule::PlanWorkersOnly, worker) {
-        return Err(CreateRefusal::UnsupportedTarget);
-    }
     if !rules.holds(
         Rule::PlanReleaseIsDesired,
         facts.desired == Some(facts.release),

@@ -203,6 +203,7 @@ fn comparisons(failed: &[PreflightCause]) -> Member {
         PreflightCheck::NothingSinceClassified => Member::Number(8),
         PreflightCheck::AttemptsLeft => Member::Number(9),
         PreflightCheck::ProcessCurrent => name("process-epoch"),
+        PreflightCheck::ControlPlanesHealthy => name(PreflightCheck::ControlPlanesHealthy.as_str()),
     };
     Member::List(checks.into_iter().map(number).collect())
 }

@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use bronzeward_core::machine::{Endpoint, SmbiosUuid, TalosNodeId};
 use bronzeward_core::node_observation::NodeIdentity;
+use bronzeward_core::operation::control_plane::Etcd;
+use bronzeward_core::plan::delivery::Mode;
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::digest::ConfigDigest;
@@ -27,6 +29,15 @@ pub struct Node {
     pub machine: Option<MachineId>,
     pub identity: NodeIdentity,
     pub running_version: String,
+    /// What it says of etcd; a worker has none.
+    pub etcd: Option<Etcd>,
+    /// It is not ready, for as long as a schedule says so.
+    pub ailing: bool,
+    /// What it will boot with, and whether that was saved since its last boot.
+    disk: Plaintext,
+    saved: bool,
+    /// The try whose timer runs.
+    trying: Option<AttemptId>,
     configuration: Plaintext,
     digest: ConfigDigest,
     /// What was in force before: what a hand may put back.
@@ -44,6 +55,11 @@ impl Node {
             machine: None,
             identity,
             running_version: RUNNING.to_owned(),
+            etcd: None,
+            ailing: false,
+            disk: configuration.clone(),
+            saved: false,
+            trying: None,
             digest: ConfigDigest::of(configuration.expose().as_bytes()),
             before: configuration.clone(),
             configuration,
@@ -59,7 +75,7 @@ impl Node {
     }
 
     pub fn ready(&self, now: DbTime) -> bool {
-        self.unready_until.is_none_or(|until| until <= now)
+        !self.ailing && self.unready_until.is_none_or(|until| until <= now)
     }
 
     pub const fn configuration(&self) -> &Plaintext {
@@ -73,6 +89,12 @@ impl Node {
 
     pub const fn digest(&self) -> ConfigDigest {
         self.digest
+    }
+
+    /// What it shows as saved.
+    pub fn saved(&self) -> Option<ConfigDigest> {
+        self.saved
+            .then(|| ConfigDigest::of(self.disk.expose().as_bytes()))
     }
 
     pub const fn resource_version(&self) -> u64 {
@@ -142,8 +164,54 @@ impl Nodes {
     }
 }
 
-/// A configuration comes to be in force: by an attempt's request, or by a hand.
+/// An attempt's request takes effect.
+pub fn take(
+    state: &mut State,
+    endpoint: Endpoint,
+    configuration: Plaintext,
+    attempt: AttemptId,
+    mode: Mode,
+) {
+    let timeout = match mode {
+        Mode::NoReboot => return install(state, endpoint, configuration, Some(attempt)),
+        Mode::Staged => return save(state, endpoint, configuration),
+        Mode::Try { timeout } => timeout,
+    };
+    let Some(node) = state.outside.nodes.at_mut(endpoint) else {
+        return;
+    };
+    node.trying = Some(attempt);
+    let before = node.configuration.clone();
+    activate(state, endpoint, configuration, Some(attempt));
+    let take_back = move |state: &mut State| {
+        let node = state.outside.nodes.at(endpoint);
+        if node.is_some_and(|node| node.trying == Some(attempt)) {
+            activate(state, endpoint, before, None);
+        }
+    };
+    let due = state.sched.now() + timeout;
+    state.sched.at(due, Box::new(take_back));
+}
+
+/// A configuration is saved for the next boot. That stops the timer of a try.
+pub fn save(state: &mut State, endpoint: Endpoint, configuration: Plaintext) {
+    if let Some(node) = state.outside.nodes.at_mut(endpoint) {
+        (node.disk, node.saved, node.trying) = (configuration, true, None);
+    }
+}
+
+/// A configuration is saved and comes to be in force: by an attempt's request, or by a hand.
 pub fn install(
+    state: &mut State,
+    endpoint: Endpoint,
+    configuration: Plaintext,
+    attempt: Option<AttemptId>,
+) {
+    save(state, endpoint, configuration.clone());
+    activate(state, endpoint, configuration, attempt);
+}
+
+fn activate(
     state: &mut State,
     endpoint: Endpoint,
     configuration: Plaintext,
@@ -171,7 +239,7 @@ pub fn install(
     state.journal.outside(event);
     let what = match attempt {
         Some(_) => "a request lands",
-        None => "a hand changes the configuration",
+        None => "the configuration changes without a request",
     };
     state
         .trace
@@ -180,6 +248,13 @@ pub fn install(
 
 /// A boot: unreachable for a while, and the resource begins anew.
 pub fn reboot(state: &mut State, endpoint: Endpoint) {
+    if let Some(node) = state.outside.nodes.at_mut(endpoint) {
+        (node.saved, node.trying) = (false, None);
+        let disk = node.disk.clone();
+        if disk.expose() != node.configuration.expose() {
+            activate(state, endpoint, disk, None);
+        }
+    }
     let now = state.sched.now();
     let up = now + Span::micros(state.rng.i64(1..BOOT.as_micros()));
     let nodes = &mut state.outside.nodes;

@@ -12,6 +12,7 @@ use std::time::Duration;
 use bronzeward_core::machine::Endpoint;
 use bronzeward_core::node_observation::{Health, RunningVersion};
 use bronzeward_core::operation::attempt::{Recorded, ResponseClass};
+use bronzeward_core::plan::delivery::Mode;
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_engine::ports::node::{
     ApplyAnswer, ApplyReply, Asked, NodeCode, NodeConfiguration, NodeObservation, NodeReader,
@@ -25,7 +26,7 @@ use bronzeward_words::name::MachineName;
 
 pub use fleet::{
     Node, Nodes, RUNNING, edit, edit_one, install, node_id_text, reboot, reboot_one, replace,
-    replace_one, respell, switch_off, uuid_text,
+    replace_one, respell, save, switch_off, uuid_text,
 };
 
 use super::runtime::port;
@@ -201,6 +202,15 @@ impl NodeReader for SimReader {
             RunningVersion::parse(&node.running_version).ok_or(MALFORMED)
         });
         let version = version.await;
+        let saved = match asked.saved {
+            true => {
+                let read = connection.call("reads what a node saved", limits.call, |node, _| {
+                    node.saved().ok_or_else(absent)
+                });
+                Some(read.await)
+            }
+            false => None,
+        };
         let configuration = match asked.configuration {
             true => {
                 let what = "reads a node's configuration";
@@ -229,6 +239,15 @@ impl NodeReader for SimReader {
             }
             false => None,
         };
+        let etcd = match asked.etcd {
+            true => {
+                let read = connection.call("asks a node about etcd", limits.call, |node, _| {
+                    node.etcd.clone().ok_or_else(absent)
+                });
+                Some(read.await)
+            }
+            false => None,
+        };
         let hostname = match asked.hostname {
             true => {
                 let read = connection.call("reads a node's host name", limits.call, |node, _| {
@@ -243,8 +262,17 @@ impl NodeReader for SimReader {
             version,
             configuration,
             health,
+            saved,
+            etcd,
             hostname,
         }
+    }
+}
+
+fn absent() -> Unread {
+    Unread {
+        class: UnreadClass::Absent,
+        code: NodeCode::grpc(5),
     }
 }
 
@@ -271,6 +299,7 @@ struct Request {
     endpoint: Endpoint,
     attempt: AttemptId,
     configuration: Plaintext,
+    mode: Mode,
     until: DbTime,
     answer: Arc<OnceLock<ApplyAnswer>>,
     caller: LeafId,
@@ -303,11 +332,12 @@ impl NodeWriter for SimWriter {
         _access: &TalosAccess,
         endpoint: Endpoint,
         configuration: &[u8],
+        mode: Mode,
         deadline: Duration,
     ) -> ApplyReply {
         let recorded = permit.into_inner();
         let attempt = recorded.attempt().id;
-        let answer = self.asked(recorded, endpoint, configuration, deadline);
+        let answer = self.asked(recorded, endpoint, configuration, mode, deadline);
         let answer = answer.await;
         let class = answer.class;
         let heard = Outside::Heard { attempt, class };
@@ -322,6 +352,7 @@ impl SimWriter {
         recorded: Recorded,
         endpoint: Endpoint,
         configuration: &[u8],
+        mode: Mode,
         deadline: Duration,
     ) -> ApplyAnswer {
         let until = self.sim.state().sched.now() + Span::from(deadline);
@@ -365,6 +396,7 @@ impl SimWriter {
                 endpoint,
                 attempt,
                 configuration: Plaintext::new(text.to_owned()),
+                mode,
                 until,
                 answer: Arc::clone(&answer),
                 caller,
@@ -428,11 +460,12 @@ fn land(state: &mut State, request: Request) {
         state.outside.seen.late_landings += 1;
     }
     let configuration = request.configuration.clone();
-    install(
+    fleet::take(
         state,
         request.endpoint,
         configuration,
-        Some(request.attempt),
+        request.attempt,
+        request.mode,
     );
     let accepted = answered(ResponseClass::Accepted, 0);
     answer(state, request, accepted);

@@ -59,6 +59,7 @@ fn request(
     let (leaf, caller) = Leaf::until(sim, &mut state.sched, until);
     let answer = Arc::new(OnceLock::new());
     let request = Request {
+        mode: Mode::NoReboot,
         endpoint: endpoint(),
         attempt: AttemptId::from_bits(5),
         configuration: Plaintext::new(NEXT.to_owned()),

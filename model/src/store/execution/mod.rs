@@ -2,6 +2,7 @@
 
 mod adoption;
 mod continuation;
+mod control_plane;
 mod dependency;
 mod drift;
 mod job;
@@ -94,5 +95,8 @@ tables! {
 
 /// States of a plan's operation that still hold its scope.
 pub(crate) fn holds(state: &str) -> bool {
-    matches!(state, "committed" | "sending" | "verifying" | "unresolved")
+    matches!(
+        state,
+        "committed" | "sending" | "verifying" | "staged" | "unresolved"
+    )
 }

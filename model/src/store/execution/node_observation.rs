@@ -1,6 +1,6 @@
 //! Observations and their beginnings.
 
-use bronzeward_core::node_observation::{Observation, Started};
+use bronzeward_core::node_observation::{Observation, Started, Unread};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
     DriftRead, Find, Insert, LastObservation, List, ObservationReads, ObservationsOf,
@@ -129,6 +129,9 @@ impl Read<LastObservation, Observation> for Session {
         self.query("read highest observation", |tables, eye| match which {
             LastObservation::Any(of) => latest(tables, eye, of).cloned(),
             LastObservation::OfConfiguration(of) => latest_configuration(tables, eye, of).cloned(),
+            LastObservation::OfEtcd(of) => completed(tables, eye, of, i64::MIN)
+                .rfind(|seen| seen.values.etcd.cause() != Some(Unread::NotAsked))
+                .cloned(),
         })
         .await
     }

@@ -96,6 +96,7 @@ impl Model {
             }
             OperationState::Sending
             | OperationState::Verifying
+            | OperationState::Staged
             | OperationState::Completed
             | OperationState::Rejected
             | OperationState::Failed

@@ -14,6 +14,8 @@ use bronzeward_core::node_observation::{
     AccessVersion, ConfigurationRead, Health, NodeIdentity, Read, RunningVersion, Values,
 };
 use bronzeward_core::operation::attempt::ResponseClass;
+use bronzeward_core::operation::control_plane::Etcd;
+use bronzeward_core::plan::delivery::Mode;
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::digest::ConfigDigest;
@@ -326,6 +328,10 @@ pub struct Asked {
     pub health: bool,
     /// Of a machine without a name.
     pub hostname: bool,
+    /// What the node will boot with.
+    pub saved: bool,
+    /// Of a control plane.
+    pub etcd: bool,
 }
 
 impl Asked {
@@ -333,16 +339,22 @@ impl Asked {
         configuration: true,
         health: true,
         hostname: false,
+        saved: false,
+        etcd: false,
     };
     pub const CONFIGURATION: Asked = Asked {
         configuration: true,
         health: false,
         hostname: false,
+        saved: false,
+        etcd: false,
     };
     pub const IDENTITY: Asked = Asked {
         configuration: false,
         health: false,
         hostname: false,
+        saved: false,
+        etcd: false,
     };
 
     /// The same, with the host name or without.
@@ -370,6 +382,9 @@ pub struct NodeObservation {
     /// `None` where it was not asked for.
     pub configuration: Option<Reading<NodeConfiguration>>,
     pub health: Option<Reading<Health>>,
+    /// Read before the configuration: a boot between the two then looks like no loss.
+    pub saved: Option<Reading<ConfigDigest>>,
+    pub etcd: Option<Reading<Etcd>>,
     /// The host name, where it was asked for, was read, and can be a machine's name. It is no
     /// evidence, and why there is none is not kept.
     pub hostname: Option<MachineName>,
@@ -383,6 +398,8 @@ impl NodeObservation {
             version: Err(unread),
             configuration: asked.configuration.then_some(Err(unread)),
             health: asked.health.then_some(Err(unread)),
+            saved: asked.saved.then_some(Err(unread)),
+            etcd: asked.etcd.then_some(Err(unread)),
             hostname: None,
         }
     }
@@ -401,15 +418,21 @@ impl NodeObservation {
                     Unread::cause_of_configuration,
                 )
             }),
-            health: self
-                .health
-                .map_or(NOT_ASKED_HEALTH, |reading| recorded(reading, Unread::cause)),
+            health: if_asked(self.health),
+            saved: if_asked(self.saved),
+            etcd: if_asked(self.etcd),
         }
     }
 }
 
 const NOT_ASKED: Read<ConfigurationRead> = Read::Unread(node_observation::Unread::NotAsked);
-const NOT_ASKED_HEALTH: Read<Health> = Read::Unread(node_observation::Unread::NotAsked);
+
+fn if_asked<T>(reading: Option<Reading<T>>) -> Read<T> {
+    match reading {
+        Some(reading) => recorded(reading, Unread::cause),
+        None => Read::Unread(node_observation::Unread::NotAsked),
+    }
+}
 
 fn recorded<T>(reading: Reading<T>, cause: fn(Unread) -> node_observation::Unread) -> Read<T> {
     match reading {
@@ -453,7 +476,7 @@ impl From<ApplyAnswer> for ApplyReply {
     }
 }
 
-/// The mutating client: ApplyConfiguration in mode no-reboot, once, and nothing else.
+/// The mutating client: ApplyConfiguration, once, and nothing else.
 pub trait NodeWriter: Send + Sync + 'static {
     /// The proof that an attempt was committed. The engine binds it to the type that only
     /// `transact` can make, so that no request is sent on another path; the
@@ -468,6 +491,7 @@ pub trait NodeWriter: Send + Sync + 'static {
         access: &TalosAccess,
         endpoint: Endpoint,
         configuration: &[u8],
+        mode: Mode,
         deadline: Duration,
     ) -> impl Future<Output = ApplyReply> + Send;
 }

@@ -6,6 +6,7 @@
 
 mod adoption;
 mod continuation;
+mod control_plane;
 mod dependency;
 mod draft;
 mod drift;
@@ -36,6 +37,7 @@ use bronzeward_core::time::DbTime;
 
 pub use adoption::*;
 pub use continuation::*;
+pub use control_plane::*;
 pub use dependency::*;
 pub use draft::*;
 pub use drift::*;

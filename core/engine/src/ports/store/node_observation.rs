@@ -29,6 +29,8 @@ pub enum LastObservation {
     Any(MachineId),
     /// Of those that read a configuration.
     OfConfiguration(MachineId),
+    /// Of those that asked for etcd.
+    OfEtcd(MachineId),
 }
 
 pub trait ObservationReads {

@@ -27,11 +27,11 @@ use bronzeward_words::name::MachineName;
 use crate::ports::store::{
     ActFilter, ActRow, AlertRow, AlertsOf, AllClusters, AllTokens, AnnouncementRow, ApprovalRecord,
     ApprovedAt, AssignmentOf, AssignmentRevisionRow, AttemptsOf, CheckRecord, ClaimChange,
-    ClaimFilter, ClaimOfKey, ClusterRow, ContinuationReads, DependencyAlert, DependencyReads,
-    DependencyRow, DependentsOf, Desired, DisplayName, DraftChange, DraftsOf, DriftEnd, DriftOf,
-    EndpointChange, EntriesOf, EntryInto, EntryOfDraft, EntryRow, EventsOf, ExitFrom, Find,
-    FragmentRevisionRow, HeadMove, HeadsNamed, HeadsOf, IdempotencyRecord, Idempotent,
-    ImportBaseRow, InClasses, Insert, InsertWith, InventoryReads, LastAnnouncement,
+    ClaimFilter, ClaimOfKey, ClusterRow, ContinuationReads, ControlPlaneReads, DependencyAlert,
+    DependencyReads, DependencyRow, DependentsOf, Desired, DisplayName, DraftChange, DraftsOf,
+    DriftEnd, DriftOf, EndpointChange, EntriesOf, EntryInto, EntryOfDraft, EntryRow, EventsOf,
+    ExitFrom, Find, FragmentRevisionRow, HeadMove, HeadsNamed, HeadsOf, IdempotencyRecord,
+    Idempotent, ImportBaseRow, InClasses, Insert, InsertWith, InventoryReads, LastAnnouncement,
     LastEndpointChange, LastMark, LastObservation, LastRefusal, LeftOut, LeftOutOf, List,
     ListedToken, LiveClaims, Lock, Locks, MachineBy, MachineFilter, MachineOfPlan, MachinesOf,
     MarkRow, MonitorStep, NewAccounting, NewAdoption, NewApprovalRevocation, NewAssignment,
@@ -121,6 +121,7 @@ pub trait StoreReads:
     + Read<LastRefusal, EntryRow>
     + List<EventsOf, i64, EntryRow>
     + ContinuationReads
+    + ControlPlaneReads
     + DependencyReads
     + InventoryReads
     + ObservationReads

@@ -203,13 +203,15 @@ impl End<'_> {
         let mut last: Vec<&Observation> = readings.collect();
         last.sort_by_key(|seen| seen.started.basis);
         let before = self.binding.pre_dispatch_digest;
-        let shown = last.iter().any(|seen| {
+        // The newest reading may have the same text without having compared it.
+        let newest = last.last().and_then(|seen| seen.digest());
+        let as_it_was = last.iter().any(|seen| {
             let purpose = seen.started.purpose;
             matches!(purpose, Purpose::Completion | Purpose::Recovery)
                 && shows(seen, before)
+                && seen.digest() == newest
                 && self.is_this_machine(seen)
         });
-        let as_it_was = shown && last.last().is_some_and(|seen| shows(seen, before));
         if !as_it_was {
             return violation(SAFE, said("the node is not as it was"));
         }

@@ -1,12 +1,13 @@
 //! Compares the text that a node shows with Applied, between its reading and the reading's record.
 
 use bronzeward_core::drift::{Cause, TextDifference};
-use bronzeward_core::node_observation::Started;
+use bronzeward_core::node_observation::{Observation, Read, Started};
 use bronzeward_machineconfig::changes::cause::suspect;
 use bronzeward_machineconfig::changes::empty::EmptyMembers;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Purpose;
 use bronzeward_words::digest::ConfigDigest;
+use bronzeward_words::id::MachineId;
 use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::talos::Contract;
 
@@ -14,6 +15,7 @@ use crate::plan::applied;
 use crate::ports::node::NodeObservation;
 use crate::ports::renderer::{RenderError, Renderer};
 use crate::ports::store::{LastObservation, Snapshot, Store, StoreError, StoreReads};
+use crate::rows::MachineRow;
 use crate::world::{Db, World};
 
 /// What is known of Applied without opening a secret.
@@ -41,6 +43,9 @@ pub(crate) async fn note<W: World>(
     started: &Started,
     seen: &mut NodeObservation,
 ) {
+    if started.purpose == Purpose::Publication {
+        return;
+    }
     let minor = seen.version.as_ref().ok().map(|version| version.contract);
     let Some(Ok(configuration)) = &mut seen.configuration else {
         return;
@@ -69,6 +74,35 @@ pub(crate) async fn note<W: World>(
     configuration.differs(TextDifference { from, cause });
 }
 
+/// A publication waits for no renderer here: its reading repeats what is known of the same text.
+/// For a machine that holds Applied's bytes nothing is asked.
+pub(crate) async fn carry_over<S: StoreReads>(
+    rows: &mut S,
+    machine: &MachineRow,
+    observation: &mut Observation,
+) -> Result<(), StoreError> {
+    if observation.started.purpose == Purpose::Publication
+        && let Read::Value(read) = &mut observation.values.configuration
+        && let Some(applied) = applied(machine).filter(|applied| applied.digest != read.digest)
+    {
+        read.difference = known(rows, machine.id, read.digest, applied.digest).await?;
+    }
+    Ok(())
+}
+
+/// What the machine's last reading found, if that was of these two texts.
+async fn known<S: StoreReads>(
+    rows: &mut S,
+    machine: MachineId,
+    shown: ConfigDigest,
+    applied: ConfigDigest,
+) -> Result<Option<TextDifference>, StoreError> {
+    let last = rows.read(LastObservation::OfConfiguration(machine)).await?;
+    let same = last.filter(|last| last.digest() == Some(shown));
+    let found = same.and_then(|last| last.difference());
+    Ok(found.filter(|found| found.from == applied))
+}
+
 /// None where there is nothing to compare.
 async fn recorded<S: StoreReads>(
     rows: &mut S,
@@ -89,13 +123,7 @@ async fn recorded<S: StoreReads>(
     {
         return Ok(None);
     }
-    let last = rows
-        .read(LastObservation::OfConfiguration(started.machine))
-        .await?;
-    let known = last
-        .filter(|last| last.digest() == Some(shown))
-        .and_then(|last| last.difference());
-    if let Some(known) = known.filter(|known| known.from == applied.digest) {
+    if let Some(known) = known(rows, started.machine, shown, applied.digest).await? {
         return Ok(Some(Recorded::Difference(known)));
     }
     let release = rows

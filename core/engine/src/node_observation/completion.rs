@@ -4,6 +4,7 @@ use bronzeward_core::node_observation::{Observation, Started, Unread, Values};
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
 
+use crate::drift::difference::carry_over;
 use crate::ports::store::StoreTx;
 use crate::rows::MachineRow;
 use crate::timeline::Log;
@@ -27,12 +28,13 @@ pub(crate) async fn record_completion<T: StoreTx>(
     };
     let log = Log::new(open.rows(), machine.id, &started.controller, at);
     let revision = log.about(started.plan).append(&data).await?;
-    let observation = Observation {
+    let mut observation = Observation {
         started: started.clone(),
         revision,
         at,
         values: values.clone(),
     };
+    carry_over(open.rows(), machine, &mut observation).await?;
     open.rows().insert(&observation).await?;
     Ok(observation)
 }

@@ -92,6 +92,7 @@ pub fn inventory(machines: u16) -> (ClusterInput, Vec<MachineInput>) {
         endpoint: "https://one.sim.test:6443".to_owned(),
         contract: "v1.13".to_owned(),
         talos_cluster: talos_cluster(),
+        forwarders: Vec::new(),
     };
     let machines = (1..=machines).map(|number| MachineInput {
         cluster: ClusterId::from_bits(0),
@@ -105,6 +106,7 @@ pub fn inventory(machines: u16) -> (ClusterInput, Vec<MachineInput>) {
         serial: None,
         platform: Platform::Metal,
         endpoint: endpoint(number),
+        direct: None,
     });
     (cluster, machines.collect())
 }

@@ -305,6 +305,26 @@ pub mod form {
         }
     }
 
+    /// A name or an IP literal with an optional port.
+    pub struct Forwarder;
+    impl TextForm for Forwarder {
+        const RULE: &'static str = "talos-endpoint-form";
+        const NAME: &'static str = "Forwarder";
+
+        fn canonical(text: &str) -> Option<String> {
+            if text.starts_with('[') {
+                return TalosEndpoint::canonical(text);
+            }
+            let (name, port) = host_and_port(text)?;
+            let port = port.unwrap_or(TALOS_PORT);
+            host_name(name).then(|| format!("{}:{port}", name.to_ascii_lowercase()))
+        }
+
+        fn keywords() -> Value {
+            json!({"pattern": "^([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+\\])(:[0-9]{1,5})?$"})
+        }
+    }
+
     /// `https://host[:port]` of a cluster's Kubernetes API; stored with its port.
     pub struct ClusterEndpoint;
     impl TextForm for ClusterEndpoint {

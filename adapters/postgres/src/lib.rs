@@ -36,6 +36,7 @@ mod token;
 #[rustfmt::skip]
 pub mod schema;
 pub mod session;
+mod sighting;
 mod standing;
 pub mod store;
 mod stored;

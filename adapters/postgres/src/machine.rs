@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bronzeward_core::machine::{IdentityKey, TalosClusterId};
+use bronzeward_core::machine::{Forwarder, IdentityKey, TalosClusterId};
 use bronzeward_core::principal::Signed;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::{BaselineRevision, TimelineRevision};
@@ -24,10 +24,16 @@ use crate::page::begin;
 use crate::schema::{cluster, machine, machine_endpoint_change, machine_state, operation};
 use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Decode, Encode, RawOf, raws};
-use crate::stored::spelling::{parts, texts};
+use crate::stored::spelling::{parts, spelled, texts};
 use crate::stored::{Stored, fact, insert, loaded, narrow, revise, stored};
 
 texts!(AppliedSource);
+
+spelled! {
+    Vec<Forwarder> as Vec<Option<String>>,
+    |all| all.iter().map(|one| Some(one.to_string())).collect(),
+    |texts| texts.into_iter().map(|text| Forwarder::parse(&text?).ok()).collect();
+}
 
 parts!(AppliedRow {
     release: ReleaseId,
@@ -58,6 +64,7 @@ stored!(ClusterRow in cluster {
     endpoint,
     contract,
     talos_cluster: talos_cluster_id,
+    forwarders: talos_endpoints,
     created_by,
     created_at,
 } by ClusterId);
@@ -228,6 +235,13 @@ impl InsertWith<NewCluster, DbTime> for PgTx {
 impl Set<ClusterId, TalosClusterId> for PgTx {
     async fn set(&mut self, of: ClusterId, next: TalosClusterId) -> Out<()> {
         revise!(self, cluster[of] { talos_cluster_id: next }).map(drop)
+    }
+}
+
+impl Set<ClusterId, ClusterRow> for PgTx {
+    async fn set(&mut self, of: ClusterId, next: ClusterRow) -> Out<()> {
+        revise!(self, cluster[of] { contract: next.contract, talos_endpoints: next.forwarders })
+            .map(drop)
     }
 }
 

@@ -97,6 +97,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0010_control_planes_and_modes.sql"),
         published: None,
     },
+    Migration {
+        version: 11,
+        name: "forwarding",
+        sql: include_str!("../../../migrations/0011_forwarding.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

@@ -164,6 +164,7 @@ diesel::table! {
         created_role -> Text,
         epoch -> Text,
         created_at -> Timestamptz,
+        talos_endpoints -> Array<Nullable<Text>>,
     }
 }
 

@@ -1,11 +1,13 @@
-//! What stands beside machines' rows, for their answers: five statements for a whole page.
+//! What stands beside machines' rows, for their answers: a few statements for a whole page.
 
 use std::collections::BTreeMap;
 
 use bronzeward_core::drift::{Cause, TextDifference};
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{DriftRecord, FreezeRecord, Seen, Standing, StandingReads};
+use bronzeward_engine::ports::store::{
+    DriftRecord, Find, FreezeRecord, Seen, SightingsOf, Standing, StandingReads,
+};
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{MachineId, ObservationId, ReleaseId};
 use diesel::prelude::*;
@@ -151,6 +153,11 @@ impl<M: Access> StandingReads for PgRows<M> {
                 at: row.at.0,
                 accessed: row.accessed,
             });
+        }
+        for (machine, sightings) in Find::find(self, &SightingsOf(machines.to_vec())).await? {
+            if sightings.latest.is_some() {
+                found.entry(machine).or_default().sightings = sightings;
+            }
         }
         Ok(found)
     }

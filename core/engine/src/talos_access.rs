@@ -10,7 +10,7 @@ use bronzeward_core::talos_access::Lasting;
 use bronzeward_words::id::{ClusterId, OperationId};
 
 use crate::ports::node::{NodeObservation, NotUsable, TalosAccess};
-use crate::ports::store::Store;
+use crate::ports::store::{Read as _, Snapshot as _, Store};
 use crate::world::{Db, World};
 
 /// A cluster's Talos access as one use reads it, with the version that is recorded. It has
@@ -96,6 +96,25 @@ pub(crate) async fn check<W: World>(
         Lasting::Days(_) | Lasting::Long => {}
     }
     Ok(())
+}
+
+/// The access with the forwarders that its cluster names, in place of the talosconfig's. Where the
+/// cluster cannot be read it has none: the talosconfig's may be the ones that are not to be used.
+pub(crate) async fn of_cluster<W: World>(
+    db: &Db<W>,
+    cluster: ClusterId,
+    access: TalosAccess,
+) -> TalosAccess {
+    let Ok(mut snapshot) = db.store().snapshot().await else {
+        return access.through(Vec::new());
+    };
+    let row = snapshot.read(cluster).await;
+    snapshot.close().await;
+    match row {
+        Ok(Some(row)) if row.forwarders.is_empty() => access,
+        Ok(Some(row)) => access.through(row.forwarders),
+        Ok(None) | Err(_) => access.through(Vec::new()),
+    }
 }
 
 fn is_first_today(cluster: ClusterId, day: i64) -> bool {

@@ -5,8 +5,10 @@
 //! no host name, since a name can move between two connections.
 
 mod forwarder;
+mod sighting;
 
 pub use forwarder::Forwarder;
+pub use sighting::{Sighting, Sightings};
 
 use bronzeward_words::name::Malformed;
 use std::fmt;

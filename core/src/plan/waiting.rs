@@ -122,6 +122,8 @@ pub struct MachineFacts {
     /// The open drift record: its opening entry, the reading that opened it, and when.
     pub drift: Option<(TimelineRevision, ObservationId, DbTime)>,
     pub unseen: Option<Unseen>,
+    /// What it waits for because of who answers at its endpoint.
+    pub sighted: Option<Waiting>,
 }
 
 impl MachineFacts {
@@ -134,6 +136,7 @@ impl MachineFacts {
         self.recovering()
             .or_else(|| stopped.map(|one| Waiting::held(WaitingCondition::MachineBusy, one)))
             .or_else(|| self.frozen())
+            .or(self.sighted)
             .or_else(|| self.changed(None))
             .or_else(|| self.unread())
     }
@@ -239,6 +242,12 @@ impl PlanFacts {
             .or(earlier)
             .or_else(|| machine.recovering())
             .or_else(|| sends.then(|| machine.frozen()).flatten())
+            .or_else(|| {
+                // An adoption is what such a machine waits for.
+                let holds =
+                    |one: &Waiting| sends || one.condition != WaitingCondition::InstalledAgain;
+                machine.sighted.filter(holds)
+            })
             .or_else(|| machine.changed(bound.drift))
             .or_else(|| {
                 let holder = machine.holder;
@@ -288,6 +297,7 @@ mod tests {
                 holder: Some(holder),
                 freeze: Some((ActId::from_bits(1), at(4))),
                 drift: Some((TimelineRevision(5), ObservationId::from_bits(1), at(5))),
+                sighted: None,
                 unseen: Some(Unseen {
                     observation: ObservationId::from_bits(2),
                     at: at(6),
@@ -329,6 +339,10 @@ mod tests {
                 let unseen = facts.machine.unseen.as_mut();
                 unseen.expect("a reading").accessed = true;
             }
+            WaitingCondition::NotOfCluster
+            | WaitingCondition::AnotherMachine
+            | WaitingCondition::AnotherCluster
+            | WaitingCondition::InstalledAgain => facts.machine.sighted = None,
             WaitingCondition::NoReading => facts.machine.unseen = None,
         }
     }

@@ -26,7 +26,8 @@ use bronzeward_words::PreflightCause;
 use bronzeward_words::Purpose;
 use bronzeward_words::SelfApprovalReason;
 use bronzeward_words::id::{
-    ApprovalId, AttemptId, EpochId, ObservationId, OperationId, PlanId, PrincipalId, ReleaseId,
+    ApprovalId, AttemptId, EpochId, MachineId, ObservationId, OperationId, PlanId, PrincipalId,
+    ReleaseId,
 };
 use bronzeward_words::name::MachineName;
 use bronzeward_words::{AppliedSource, EventKind, PlanKind, TimelineKind};
@@ -252,6 +253,7 @@ entries! {
     /// The machine can never be observed again.
     Decommission {
         reason: String,
+        replaced_by: Option<MachineId>,
     };
     /// The rest of the release goes on after this machine's operation had failed.
     Continuation {

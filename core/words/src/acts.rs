@@ -61,6 +61,8 @@ macro_rules! acts {
 acts! {
     CLUSTER_CREATED = "cluster-created" by Author, humans_only;
     TALOS_CLUSTER_REPLACED = "talos-cluster-replaced" by Author, humans_only;
+    TALOS_ENDPOINTS_REPLACED = "talos-endpoints-replaced" by Author, humans_only;
+    CONTRACT_RAISED = "contract-raised" by Author, humans_only;
     MACHINE_CREATED = "machine-created" by Author, humans_only;
     ENDPOINT_CHANGED = "endpoint-changed" by Author, humans_only;
     MACHINE_RENAMED = "machine-renamed" by Author, humans_only;

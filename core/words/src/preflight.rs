@@ -58,6 +58,8 @@ words! {
         AssignmentChanged = "assignment-changed",
         /// The machine's Applied was set since the plan was made.
         AppliedChanged = "applied-changed",
+        /// The machine has another node id than when its Applied was proven.
+        InstalledAgain = "installed-again",
         /// Another release is selected for the machine by now.
         DesiredChanged = "desired-changed",
         /// The drift that an adoption was planned for has ended, or there is another one.
@@ -163,6 +165,7 @@ impl PreflightCause {
             | Self::ApprovalOfAnotherEpoch => PreflightCheck::PlanAuthorised,
             Self::AssignmentChanged
             | Self::AppliedChanged
+            | Self::InstalledAgain
             | Self::DesiredChanged
             | Self::DriftChanged => PreflightCheck::PlanUpToDate,
             Self::NodeNotRead
@@ -238,6 +241,7 @@ impl PreflightCause {
             | Self::ApprovalOfAnotherEpoch
             | Self::AssignmentChanged
             | Self::AppliedChanged
+            | Self::InstalledAgain
             | Self::DesiredChanged
             | Self::DriftChanged
             | Self::NodeNotRead

@@ -236,6 +236,10 @@ rules! {
     IdentityMatches: Decision;
     /// Without it a configuration is sent to a node of another Talos minor.
     RunningMinor: Decision;
+    /// Without it a plan is approved for an upgraded node that refuses its artifact.
+    UpgradeValidated: Decision;
+    /// Without it a machine that was installed again is changed on what was proven of it before.
+    AppliedOfThisSystem: Decision;
     /// Without it a configuration that nobody compared is overwritten.
     PreDispatchDigest: Decision;
     /// Without it a newer reading that says otherwise is passed over.

@@ -84,6 +84,14 @@ words! {
         Recovery = "recovery",
         /// The latest reading of the node gave nothing.
         NoReading = "no-reading",
+        /// A node answers whose certificate is not from the cluster's authority, as after a reset.
+        NotOfCluster = "not-of-cluster",
+        /// Another machine answers at the endpoint.
+        AnotherMachine = "another-machine",
+        /// The machine has joined another cluster.
+        AnotherCluster = "another-cluster",
+        /// The machine has a new node id: what it runs has to be adopted.
+        InstalledAgain = "installed-again",
         /// The cluster's Talos access could not be read.
         NoAccess = "no-access",
         /// The plan is of another release than the machine's newest: it needs a new plan.

@@ -38,6 +38,8 @@ type May = (&'static str, &'static [Role], bool, bool);
 const MAY: &[May] = &[
     ("cluster-created", AUTHOR, true, false),
     ("talos-cluster-replaced", AUTHOR, true, false),
+    ("talos-endpoints-replaced", AUTHOR, true, false),
+    ("contract-raised", AUTHOR, true, false),
     ("machine-created", AUTHOR, true, false),
     ("endpoint-changed", AUTHOR, true, false),
     ("machine-renamed", AUTHOR, true, false),

@@ -272,7 +272,7 @@ fn released(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     }
 }
 
-/// What answers is not written off: its last reading read no identity.
+/// What answers is not written off: its last reading did not show it.
 fn retired(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     const WORDS: &str = "a machine that answers is not written off";
     let of = machine.id;
@@ -283,7 +283,8 @@ fn retired(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     let seen = execution.observations.values(SEEN);
     let seen = seen.filter(|one| one.started.machine == of);
     let last = seen.max_by_key(|one| one.started.basis);
-    match last.is_some_and(|last| last.values.identity.value().is_none()) {
+    let its = |seen: &NodeIdentity| is(machine, seen);
+    match last.is_some_and(|last| !last.values.identity.value().is_some_and(its)) {
         true => Ok(()),
         false => violation(WORDS, format!("{of}")),
     }

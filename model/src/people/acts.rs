@@ -342,6 +342,7 @@ impl Hand {
                     let planner = Planner {
                         requests: requests(&server),
                         renderer: Some(&*server.renderer),
+                        eyes: server.recoverer.eyes.as_ref(),
                         limits: PLANS,
                     };
                     planner

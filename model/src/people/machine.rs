@@ -17,7 +17,9 @@ impl Hand {
                 Box::pin(async move {
                     let asked = requests(&server);
                     asked
-                        .change_endpoint(&admitted, machine, next, None, |row, _| said(row.id))
+                        .change_endpoint(&admitted, machine, next.into(), None, |row, _| {
+                            said(row.id)
+                        })
                         .await
                 })
             },

@@ -129,7 +129,7 @@ impl Hand {
                 Box::pin(async move {
                     let recoverer = &server.recoverer;
                     recoverer
-                        .decommission(&admitted, machine, "gone", |row| said(row.machine))
+                        .decommission(&admitted, machine, None, "gone", |row| said(row.machine))
                         .await
                 })
             },

@@ -72,6 +72,13 @@ fn node() -> TalosNodeId {
     TalosNodeId::parse("node-a").expect("an identity")
 }
 
+pub fn identity() -> MachineIdentity {
+    MachineIdentity {
+        key: IdentityKey::TalosNodeId(node()),
+        talos_cluster: talos_cluster(),
+    }
+}
+
 pub fn route() -> Endpoint {
     Endpoint::parse("10.55.0.3").expect("an endpoint")
 }
@@ -117,10 +124,7 @@ pub fn binding() -> Binding {
             version: 1,
             created: 1,
         },
-        identity: MachineIdentity {
-            key: IdentityKey::TalosNodeId(node()),
-            talos_cluster: talos_cluster(),
-        },
+        identity: identity(),
         assignment: None,
         assignment_revision: None,
         baseline: Some(BaselineRevision(1)),
@@ -246,6 +250,7 @@ pub fn admitted<R: Rules>(rules: &R, asked: &Asked<'_>) -> Result<Admission, Not
             approver_revoked: asked.approver_revoked,
         },
         current: Current {
+            installed_again: false,
             assignment: None,
             desired: Some(ReleaseId::from_bits(1)),
             baseline: Some(BaselineRevision(1)),

@@ -260,7 +260,8 @@ impl<R: Rules> World<R> {
         if !answers {
             reading.values.identity = Read::Unread(Unread::Refused);
         }
-        let code = self.rows[machine].decommission(&self.rules, &reading);
+        let code =
+            self.rows[machine].decommission(&self.rules, &crate::furniture::identity(), &reading);
         let known = &mut self.model[machine];
         let model = match (known.reached, answers) {
             (Reached::WrittenOff, _) => Some(DecommissionRefusal::AlreadyRetired),

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::Page;
 use crate::bodies::drift::AnnouncedWork;
-use crate::json::Checked;
+use crate::json::{BodyError, Checked};
 use crate::routes::{ORDER, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::Action;
@@ -46,9 +46,47 @@ pub struct CreateCluster {
     pub endpoint: Text<form::ClusterEndpoint>,
     pub contract: Contract,
     pub talos_cluster_id: Text<form::TalosClusterId>,
+    /// Control planes or load balancers through which its machines are called.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 8))]
+    pub talos_endpoints: Option<Vec<Text<form::Forwarder>>>,
 }
 
-impl Checked for CreateCluster {}
+impl Checked for CreateCluster {
+    fn check(&self) -> Result<(), BodyError> {
+        few(self.talos_endpoints.as_deref().unwrap_or_default())
+    }
+}
+
+/// Each one that is silent is waited for.
+fn few(endpoints: &[Text<form::Forwarder>]) -> Result<(), BodyError> {
+    match endpoints.len() {
+        0..=8 => Ok(()),
+        _ => Err(BodyError::new("/talosEndpoints", "list-length")),
+    }
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ReplaceTalosEndpoints {
+    /// Without any, those of the cluster's talosconfig are used.
+    #[schemars(length(max = 8))]
+    pub talos_endpoints: Vec<Text<form::Forwarder>>,
+}
+
+impl Checked for ReplaceTalosEndpoints {
+    fn check(&self) -> Result<(), BodyError> {
+        few(&self.talos_endpoints)
+    }
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RaiseContract {
+    pub contract: Contract,
+}
+
+impl Checked for RaiseContract {}
 
 /// The Talos cluster that a record really stands for.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -67,6 +105,9 @@ pub struct Cluster {
     pub endpoint: String,
     pub contract: Contract,
     pub talos_cluster_id: String,
+    /// Absent where those of its talosconfig are used.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub talos_endpoints: Vec<String>,
     pub status: ClusterStatus,
     pub created_at: Timestamp,
     /// When the client certificate of its Talos access ends, as a machine was last read with it. A
@@ -90,4 +131,14 @@ endpoints! { routes:
     ReplaceTalosCluster { cluster: ClusterId }
         = Post "/api/v1/clusters/{cluster}/talos-clusters" (ReplaceTalosCluster) -> 200 Cluster,
         does(Action::TALOS_CLUSTER_REPLACED);
+
+    /// Says through which control planes the cluster's machines are called.
+    ReplaceTalosEndpoints { cluster: ClusterId }
+        = Post "/api/v1/clusters/{cluster}/talos-endpoints" (ReplaceTalosEndpoints) -> 200 Cluster,
+        does(Action::TALOS_ENDPOINTS_REPLACED);
+
+    /// Records that the cluster's fragments are written for a later Talos minor.
+    RaiseContract { cluster: ClusterId }
+        = Post "/api/v1/clusters/{cluster}/contracts" (RaiseContract) -> 200 Cluster,
+        does(Action::CONTRACT_RAISED);
 }

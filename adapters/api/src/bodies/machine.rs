@@ -15,7 +15,7 @@ use crate::json::{BodyError, Checked};
 use crate::routes::{BY_CLUSTER, ORDER, Parameter, Start, endpoints};
 use crate::value::{Text, Timestamp, form};
 use bronzeward_words::id::{
-    ActId, ClusterId, MachineId, ObservationId, OperationId, PlanId, ReleaseId,
+    ActId, ClusterId, DraftId, MachineId, ObservationId, OperationId, PlanId, ReleaseId,
 };
 
 /// Exactly one of `smbiosUuid` and `talosNodeId` is the machine's key.
@@ -34,6 +34,10 @@ pub struct CreateMachine {
     pub serial: Option<Text<form::Serial>>,
     pub platform: Platform,
     pub talos_endpoint: Text<form::TalosEndpoint>,
+    /// Whether the node is dialled itself, and not called through its cluster's Talos endpoints.
+    /// By default it is, unless the cluster has `talosEndpoints`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub direct: Option<bool>,
 }
 
 impl Checked for CreateMachine {
@@ -51,6 +55,9 @@ pub struct ReplaceTalosEndpoint {
     pub talos_endpoint: Text<form::TalosEndpoint>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Text<form::Reason>>,
+    /// Whether the node is dialled itself; by default as before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub direct: Option<bool>,
 }
 
 impl Checked for ReplaceTalosEndpoint {}
@@ -77,6 +84,9 @@ pub struct Hardware {
 pub struct Applied {
     pub release: ReleaseId,
     pub source: AppliedSource,
+    /// The reading that shows the machine installed again since: nothing is sent until an adoption.
+    #[serde(rename = "closedBy", default, skip_serializing_if = "Option::is_none")]
+    pub closed_by: Option<ObservationId>,
 }
 
 /// The latest observation that read a configuration, and the release among Applied
@@ -144,6 +154,12 @@ pub struct Machine {
     pub hardware: Hardware,
     pub platform: Platform,
     pub talos_endpoint: String,
+    /// Whether the node is dialled itself, and not called through its cluster's Talos endpoints.
+    #[serde(default = "as_before_forwarding")]
+    pub direct: bool,
+    /// When a reading last showed this machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_read_at: Option<Timestamp>,
     pub desired: Option<ReleaseId>,
     pub applied: Option<Applied>,
     pub observed: Option<Observed>,
@@ -158,6 +174,11 @@ pub struct Machine {
     pub scope_state: ScopeState,
     pub open_drift: Option<OpenDrift>,
     pub created_at: Timestamp,
+}
+
+/// Answers that earlier versions stored are replayed as they are.
+const fn as_before_forwarding() -> bool {
+    true
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -192,13 +213,26 @@ pub struct FreezeFact {
 #[serde(deny_unknown_fields)]
 pub struct DecommissionMachine {
     pub reason: Text<form::Reason>,
+    /// The machine of the same cluster that takes its place.
+    #[serde(
+        rename = "replacedBy",
+        default,
+        skip_serializing_if = "Option::is_none"
+    )]
+    pub replaced_by: Option<MachineId>,
 }
 
 impl Checked for DecommissionMachine {}
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct Decommission {
     pub machine: MachineId,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaced_by: Option<MachineId>,
+    /// The draft that gives that machine the assignment, if there was one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub draft: Option<DraftId>,
     pub by: Acting,
     pub reason: String,
     pub act: ActId,
@@ -280,7 +314,7 @@ pub struct Observation {
 
 endpoints! { routes:
     ListMachines = Get "/api/v1/machines" -> 200 Page<Machine>,
-        paged(&[BY_CLUSTER, Parameter::MachineName("name"), ORDER]);
+        paged(&[BY_CLUSTER, Parameter::MachineName("name"), Parameter::Time("notReadSince"), ORDER]);
 
     ReadMachine { machine: MachineId } = Get "/api/v1/machines/{machine}" -> 200 Machine;
 

@@ -60,6 +60,8 @@ POST /api/v1/ingestions/{}/takeovers a h
 POST /api/v1/ingestions/{}/abandonments a h
 POST /api/v1/clusters a h
 POST /api/v1/clusters/{}/talos-clusters a h
+POST /api/v1/clusters/{}/talos-endpoints a h
+POST /api/v1/clusters/{}/contracts a h
 POST /api/v1/machines a h
 POST /api/v1/machines/{}/talos-endpoints a h
 POST /api/v1/machines/{}/names a h

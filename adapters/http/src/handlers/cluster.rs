@@ -1,8 +1,8 @@
 //! Clusters.
 
 use bronzeward_api::bodies::cluster::{Cluster, ClusterStatus};
-use bronzeward_api::routes;
-use bronzeward_core::machine::TalosClusterId;
+use bronzeward_api::{Text, form, routes};
+use bronzeward_core::machine::{Forwarder, TalosClusterId};
 use bronzeward_engine::drift::announcement::announced;
 use bronzeward_engine::machine::ClusterInput;
 use bronzeward_engine::ports::store::{
@@ -22,6 +22,7 @@ fn body(row: &ClusterRow) -> Result<Cluster, Refused> {
         endpoint: row.endpoint.clone(),
         contract: wire::word(&row.contract)?,
         talos_cluster_id: row.talos_cluster.as_str().to_owned(),
+        talos_endpoints: row.forwarders.iter().map(ToString::to_string).collect(),
         status: ClusterStatus::Active,
         created_at: wire::time(row.created_at),
         talos_access_expires_at: None,
@@ -77,6 +78,7 @@ pub async fn create<W: World>(
 ) -> Handled<routes::CreateCluster> {
     let write = call.write().await?;
     let input = ClusterInput {
+        forwarders: forwarders(write.body.talos_endpoints.as_deref().unwrap_or_default())?,
         name: write.body.name.as_str().to_owned(),
         endpoint: write.body.endpoint.as_str().to_owned(),
         contract: write.body.contract.as_str().to_owned(),
@@ -104,5 +106,36 @@ pub async fn replace_talos_cluster<W: World>(
     let render = |row: &ClusterRow| reply.with(body(row));
     let requests = call.requests();
     let answer = requests.replace_talos_cluster(&write.admitted, cluster, &next, render);
+    Ok(call.answer(answer.await?))
+}
+
+fn forwarders(sent: &[Text<form::Forwarder>]) -> Result<Vec<Forwarder>, Refused> {
+    let parsed = sent.iter().map(|text| Forwarder::parse(text.as_str()));
+    Ok(parsed.collect::<Result<_, _>>().map_err(malformed)?)
+}
+
+pub async fn replace_talos_endpoints<W: World>(
+    mut call: Call<'_, W, routes::ReplaceTalosEndpoints>,
+) -> Handled<routes::ReplaceTalosEndpoints> {
+    let cluster = call.at.cluster;
+    let write = call.write().await?;
+    let next = forwarders(&write.body.talos_endpoints)?;
+    let reply = call.reply();
+    let render = |row: &ClusterRow| reply.with(body(row));
+    let requests = call.requests();
+    let answer = requests.replace_forwarders(&write.admitted, cluster, &next, render);
+    Ok(call.answer(answer.await?))
+}
+
+pub async fn raise_contract<W: World>(
+    mut call: Call<'_, W, routes::RaiseContract>,
+) -> Handled<routes::RaiseContract> {
+    let cluster = call.at.cluster;
+    let write = call.write().await?;
+    let next = write.body.contract.as_str();
+    let reply = call.reply();
+    let render = |row: &ClusterRow| reply.with(body(row));
+    let requests = call.requests();
+    let answer = requests.raise_contract(&write.admitted, cluster, next, render);
     Ok(call.answer(answer.await?))
 }

@@ -10,7 +10,8 @@ use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::release::{observed_release, pending_convergence};
 use bronzeward_core::revision::TimelineRevision;
-use bronzeward_engine::machine::MachineInput;
+use bronzeward_core::time::DbTime;
+use bronzeward_engine::machine::{MachineInput, NextEndpoint, sighting};
 use bronzeward_engine::plan::{applied, waiting};
 use bronzeward_engine::ports::store::{
     EntryRow, List, MachineFilter, Order, Page, Paged, Read, Standing, StoreError, StoreReads,
@@ -72,6 +73,10 @@ pub(super) fn body(row: &MachineRow, standing: &Standing) -> Result<Machine, Ref
     let applied = row.state.applied.as_ref().map(|applied| Applied {
         release: applied.release,
         source: applied.source,
+        closed_by: standing
+            .sightings
+            .installed_again()
+            .map(|by| by.observation),
     });
     Ok(Machine {
         id: row.id,
@@ -83,7 +88,13 @@ pub(super) fn body(row: &MachineRow, standing: &Standing) -> Result<Machine, Ref
             serial: row.serial.clone(),
         },
         platform: row.platform,
-        talos_endpoint: row.endpoint.to_string(),
+        talos_endpoint: row.endpoint.socket().to_string(),
+        direct: row.endpoint.direct,
+        last_read_at: standing
+            .sightings
+            .own
+            .as_ref()
+            .map(|own| wire::time(own.at)),
         desired: row.state.desired,
         applied,
         observed,
@@ -127,19 +138,20 @@ pub async fn list<W: World>(
     let of = call.filter("cluster")?;
     let named = call.query.value("name").map(MachineName::parse);
     let named = named.transpose().map_err(malformed)?;
+    let since = call.query.value("notReadSince");
+    let since = since.and_then(|text| DbTime::parse_rfc3339(text).ok());
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
     let read = async {
-        let paged = snapshot
-            .list(
-                &MachineFilter {
-                    cluster: of,
-                    name: named.clone(),
-                },
-                &page,
-            )
-            .await?;
+        let filter = MachineFilter {
+            cluster: of,
+            name: named,
+        };
+        let paged = match since {
+            Some(since) => sighting::not_read_since(&mut snapshot, &filter, since, &page).await?,
+            None => snapshot.list(&filter, &page).await?,
+        };
         let bodies = read_bodies(&mut snapshot, &paged.items).await?;
         Ok::<_, StoreError>((paged, bodies))
     };
@@ -190,6 +202,7 @@ pub async fn create<W: World>(
         key,
         serial: sent.serial.as_ref().map(|text| text.as_str().to_owned()),
         platform: sent.platform,
+        direct: sent.direct,
         endpoint: Endpoint::parse(sent.talos_endpoint.as_str()).map_err(malformed)?,
     };
     let answer = call
@@ -205,6 +218,10 @@ pub async fn replace_endpoint<W: World>(
     let machine = call.at.machine;
     let write = call.write().await?;
     let next = Endpoint::parse(write.body.talos_endpoint.as_str()).map_err(malformed)?;
+    let next = NextEndpoint {
+        at: next,
+        direct: write.body.direct,
+    };
     let reason = write.body.reason.as_ref().map(|text| text.as_str());
     let answer = call
         .requests()

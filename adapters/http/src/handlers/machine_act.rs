@@ -61,16 +61,24 @@ pub async fn decommission<W: World>(
     let answer = call
         .app
         .recoverer
-        .decommission(&write.admitted, machine, reason, |done| {
-            let body = Decommission {
-                machine: done.machine,
-                by: wire::acting(done.decided.by),
-                reason: done.reason.clone(),
-                act: done.decided.act,
-                at: wire::time(done.decided.at),
-            };
-            reply.with(Ok(body))
-        })
+        .decommission(
+            &write.admitted,
+            machine,
+            write.body.replaced_by,
+            reason,
+            |done| {
+                let body = Decommission {
+                    machine: done.machine,
+                    replaced_by: done.replaced_by,
+                    draft: done.draft,
+                    by: wire::acting(done.decided.by),
+                    reason: done.reason.clone(),
+                    act: done.decided.act,
+                    at: wire::time(done.decided.at),
+                };
+                reply.with(Ok(body))
+            },
+        )
         .await?;
     Ok(call.answer(answer))
 }

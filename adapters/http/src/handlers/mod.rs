@@ -65,6 +65,8 @@ served! {
     ReadCluster => cluster::read,
     CreateCluster => cluster::create,
     ReplaceTalosCluster => cluster::replace_talos_cluster,
+    ReplaceTalosEndpoints => cluster::replace_talos_endpoints,
+    RaiseContract => cluster::raise_contract,
     ListMachines => machine::list,
     ReadMachine => machine::read,
     CreateMachine => machine::create,

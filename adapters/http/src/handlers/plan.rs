@@ -173,6 +173,7 @@ pub async fn create<W: World>(
     let planner = Planner {
         requests: call.requests(),
         renderer: call.app.renderer.as_deref(),
+        eyes: call.app.recoverer.eyes.as_ref(),
         limits: limits(call.app),
     };
     let reply = call.reply();

@@ -156,3 +156,15 @@ async fn every_stated_limit_refuses_by_its_class() {
     assert_eq!(renderer.workers_ended(), 0, "a limit costs no worker");
     renderer.stop().await;
 }
+
+#[tokio::test]
+async fn a_program_under_another_minors_name_is_refused_at_the_start() {
+    let _beside = beside_others().await;
+    let named = bronzeward_words::talos::Contract::parse("v1.14");
+    let programs = vec![(named, crate::Settings::new(super::worker()))];
+    let started = crate::MachineryRenderer::start_all(programs).await;
+    assert!(matches!(
+        started,
+        Err(crate::StartError::AnotherMinor { .. })
+    ));
+}

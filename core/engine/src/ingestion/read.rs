@@ -68,6 +68,10 @@ impl<W: World> Ingester<W> {
             .await
             .map_err(unusable)?;
         drop(access);
+        let usable = match target.endpoint.direct {
+            true => usable,
+            false => talos_access::of_cluster(&self.db, target.cluster, usable).await,
+        };
         let asked = Asked::CONFIGURATION.with_hostname(!target.named);
         let limits = self.settings.limits;
         let reading = self.reader.observe(&usable, target.endpoint, asked, limits);

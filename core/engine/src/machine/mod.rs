@@ -3,11 +3,14 @@
 //!
 //! How their members are written is in core's `machine.rs`.
 
+mod cluster;
 pub mod freeze;
 pub mod name;
+pub mod sighting;
+pub(crate) mod successor;
 
 use bronzeward_core::act::{ActDraft, Action};
-use bronzeward_core::machine::{Endpoint, IdentityKey, TalosClusterId};
+use bronzeward_core::machine::{Endpoint, Forwarder, IdentityKey, TalosClusterId};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::timeline::Data;
@@ -31,6 +34,7 @@ pub struct ClusterInput {
     pub endpoint: String,
     pub contract: String,
     pub talos_cluster: TalosClusterId,
+    pub forwarders: Vec<Forwarder>,
 }
 
 /// A machine as a request describes it.
@@ -42,6 +46,25 @@ pub struct MachineInput {
     pub serial: Option<String>,
     pub platform: Platform,
     pub endpoint: Endpoint,
+    /// None: directly, unless its cluster names forwarders.
+    pub direct: Option<bool>,
+}
+
+/// An endpoint as a request describes it.
+#[derive(Clone, Copy, Debug)]
+pub struct NextEndpoint {
+    pub at: Endpoint,
+    /// None: as before.
+    pub direct: Option<bool>,
+}
+
+impl From<Endpoint> for NextEndpoint {
+    fn from(endpoint: Endpoint) -> Self {
+        Self {
+            at: endpoint,
+            direct: Some(endpoint.direct),
+        }
+    }
 }
 
 impl<W: World> Requests<'_, W> {
@@ -62,6 +85,7 @@ impl<W: World> Requests<'_, W> {
                     endpoint: input.endpoint.clone(),
                     contract: input.contract.clone(),
                     talos_cluster: input.talos_cluster.clone(),
+                    forwarders: input.forwarders.clone(),
                     by: admitted.actor,
                     epoch: installation.epoch,
                 };
@@ -73,6 +97,7 @@ impl<W: World> Requests<'_, W> {
                     endpoint: new.endpoint,
                     contract: new.contract,
                     talos_cluster: new.talos_cluster,
+                    forwarders: new.forwarders,
                     created_by: admitted.actor.principal,
                     created_at: at,
                 });
@@ -166,7 +191,10 @@ impl<W: World> Requests<'_, W> {
                         key: input.key.clone(),
                         serial: input.serial.clone(),
                         platform: input.platform,
-                        endpoint: input.endpoint,
+                        endpoint: Endpoint {
+                            direct: input.direct.unwrap_or(cluster.forwarders.is_empty()),
+                            ..input.endpoint
+                        },
                         scope: ScopeState::at_inventory(installation.recovery_mode),
                         by: admitted.actor,
                         epoch: installation.epoch,
@@ -225,7 +253,7 @@ impl<W: World> Requests<'_, W> {
         &self,
         admitted: &Admitted,
         machine: MachineId,
-        next: Endpoint,
+        next: NextEndpoint,
         reason: Option<&str>,
         render: impl Fn(&MachineRow, &Standing) -> Rendered + Clone + Send + Sync,
     ) -> Result<Answer, Refused> {
@@ -238,6 +266,8 @@ impl<W: World> Requests<'_, W> {
             let epoch = installation.epoch;
             let mut acting = self.acting(tx.open(), admitted, epoch, &act).await?;
             let previous = row.endpoint;
+            let direct = next.direct.unwrap_or(previous.direct);
+            let next = Endpoint { direct, ..next.at };
             let data = Data::EndpointChange {
                 from: previous,
                 to: next,

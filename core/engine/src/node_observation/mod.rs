@@ -310,7 +310,7 @@ impl<W: World> Observer<W> {
         match usable {
             Ok(access) => Ok(Accessed {
                 cluster,
-                access,
+                access: talos_access::of_cluster(&self.db, cluster, access).await,
                 version,
             }),
             // The version was read and is recorded; what it holds opens no node.

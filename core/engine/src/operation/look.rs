@@ -16,6 +16,7 @@ use bronzeward_core::time::{DbTime, Span};
 use bronzeward_words::id::{EpochId, MachineId};
 
 use super::{Controller, Stop};
+use crate::machine::sighting::installed_again;
 use crate::operation::scene::Owned;
 use crate::plan::{applied, scope};
 use crate::ports::store::{
@@ -172,6 +173,7 @@ impl<W: World> Controller<W> {
             current: Current {
                 assignment: snapshot.read(AssignmentOf(machine.id)).await?,
                 desired: machine.state.desired,
+                installed_again: installed_again(snapshot, &machine).await?,
                 baseline: applied(&machine).map(|applied| applied.baseline),
             },
             evidence: None,

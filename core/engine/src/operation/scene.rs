@@ -24,6 +24,7 @@ use bronzeward_words::id::HeadId;
 use bronzeward_words::id::{ClusterId, MachineId, OperationId, PlanId};
 use bronzeward_words::rules::{Rule, Rules};
 
+use crate::machine::sighting::installed_again;
 use crate::plan::{applied, assignment_at, scope};
 use crate::ports::store::{
     AssignmentOf, AttemptsOf, Condition, DriftOf, Guard, LockMode, MachineOfPlan, Marks, PlanRow,
@@ -81,6 +82,7 @@ pub(crate) struct Scene<T> {
     pub(crate) approver_revoked: bool,
     pub(crate) assignment: Option<AssignmentAt>,
     pub(crate) scope: Scope,
+    installed_again: bool,
     pub(crate) held: Option<(Operation, Marks)>,
 }
 
@@ -101,6 +103,7 @@ impl<T> Scene<T> {
         Current {
             assignment: self.assignment,
             desired: self.machine.state.desired,
+            installed_again: self.installed_again,
             baseline: applied(&self.machine).map(|applied| applied.baseline),
         }
     }
@@ -171,7 +174,9 @@ pub(crate) async fn scene<W: World>(
     };
     let drift = open.rows().read(DriftOf(machine.id)).await?;
     let machine = machine.into_row();
+    let installed_again = installed_again(open.rows(), &machine).await?;
     Ok(Scene {
+        installed_again,
         now,
         installation: installation.into_row(),
         approval_revoked: revoked(&approvals, |row: &ApprovalRow| row.revoked),

@@ -9,6 +9,7 @@ pub mod evidence;
 pub(crate) mod hold;
 mod mode;
 pub mod sides;
+mod upgraded;
 pub mod waiting;
 pub mod withdrawal;
 
@@ -33,6 +34,7 @@ use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{AppliedSource, PlanKind};
 
 use crate::drift;
+use crate::machine::sighting::installed_again;
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
 use crate::ports::store::{
@@ -41,6 +43,7 @@ use crate::ports::store::{
     StoreReads,
 };
 use crate::principal::actor::held_actor;
+use crate::recovery::look::Eyes;
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, unreadable};
 use crate::rows::{HeadRow, MachineRow};
 use crate::tx::lock_by;
@@ -63,6 +66,8 @@ pub struct Planner<'w, W: World> {
     pub requests: Requests<'w, W>,
     /// None in a process without one: it makes adopt plans only, and they show no difference.
     pub renderer: Option<&'w W::Renderer>,
+    /// Opens the artifact for a node that was upgraded; none in a process that does not execute.
+    pub eyes: Option<&'w Eyes<W>>,
     pub limits: PlanLimits,
 }
 
@@ -71,6 +76,8 @@ pub struct Planner<'w, W: World> {
 struct Prepared {
     applied: Option<(ReleaseId, ConfigDigest)>,
     difference: Difference,
+    /// A refusal waits for the transaction, so that a repeated request is still replayed.
+    validated: Result<Option<upgraded::Validated>, Problem>,
 }
 
 /// How often a creation is tried while Applied moves under its diff.
@@ -110,13 +117,18 @@ impl<W: World> Planner<'_, W> {
         let mut snapshot = self.requests.snapshot().await?;
         let read = sides::read(&mut snapshot, input.machine, input.release, input.kind).await;
         snapshot.close().await;
-        let Some(sides) = read.map_err(|_| unreadable())? else {
+        let Some(mut sides) = read.map_err(|_| unreadable())? else {
             return Ok(None);
         };
         let rules = self.requests.db.rules();
+        let validated = self.validated_again(input, sides.contract).await;
+        if let Ok(Some(again)) = &validated {
+            sides.contract = again.renderer.contract;
+        }
         let difference = evidence::difference(rules, renderer, &sides).await;
         Ok(difference.ok().map(|difference| Prepared {
             applied: sides.applied,
+            validated,
             difference,
         }))
     }
@@ -152,13 +164,17 @@ impl<W: World> Planner<'_, W> {
                 let (tx, heads) = tx.lock_heads(&heads).await?;
                 let tx = held_actor(&rules, tx, admitted).await?;
                 let mut open = tx.open();
-                let release = open
+                let mut release = open
                     .rows()
                     .planned_release(input.release, input.machine)
                     .await?
                     .ok_or_else(|| {
                         Problem::not_found("No such release.").naming("releaseId", input.release)
                     })?;
+                if let Some(again) = prepared.map_or(Ok(None), |it| it.validated.clone())? {
+                    again.replace(&mut release);
+                }
+                let closed = installed_again(open.rows(), &machine).await?;
                 let drift = open.rows().read(DriftOf(input.machine)).await?;
                 let base = match input.kind.sends() {
                     true => None,
@@ -173,7 +189,7 @@ impl<W: World> Planner<'_, W> {
                     limits,
                     &machine,
                     &release,
-                    (drift, base, planes.contains(&machine.id)),
+                    (drift, base, planes.contains(&machine.id), closed),
                     head,
                 )?;
                 let evidence =
@@ -222,7 +238,12 @@ fn decide<R: Rules>(
     limits: &PlanLimits,
     machine: &MachineRow,
     release: &PlannedRelease,
-    (drift, applied_base, control_plane): (Option<OpenDrift>, Option<ImportBaseRevisionId>, bool),
+    (drift, applied_base, control_plane, installed_again): (
+        Option<OpenDrift>,
+        Option<ImportBaseRevisionId>,
+        bool,
+        bool,
+    ),
     head: Option<HeadRow>,
 ) -> Result<(NewPlan, PlannedMachine), Box<Problem>> {
     let covered = release
@@ -243,6 +264,7 @@ fn decide<R: Rules>(
         covered: covered.map(|covered| &covered.facts),
         desired: machine.state.desired,
         applied: applied.as_ref(),
+        installed_again,
         applied_base,
         control_plane,
         drift_digest: drift.map(|drift| drift.observed_digest),
@@ -393,6 +415,9 @@ fn refused(refusal: &CreateRefusal) -> Problem {
             "The machine has no Applied to compare with; adopt it first.",
         )
         .say(" Create a plan of the operation `adopt` for this release and have it approved."),
+        CreateRefusal::InstalledAgain => {
+            Problem::conflict("The machine was installed again since its Applied; adopt it first.")
+        }
         CreateRefusal::NothingToAdopt => {
             Problem::conflict("The machine's configuration is known and has not drifted.")
         }

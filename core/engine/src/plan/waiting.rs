@@ -65,6 +65,10 @@ impl Scene {
                 .drift
                 .map(|drift| (drift.opened, drift.observation, drift.at)),
             unseen: standing.unseen,
+            sighted: standing
+                .sightings
+                .waiting(&super::identity(row))
+                .filter(|_| row.scope != ScopeState::Retired),
         }
     }
 }

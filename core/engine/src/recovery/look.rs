@@ -87,6 +87,7 @@ impl<W: World> Recoverer<W> {
         &self,
         admitted: &Admitted,
         machine: MachineId,
+        replaced_by: Option<MachineId>,
         reason: &str,
         render: impl Fn(&Decommissioned) -> Rendered + Clone + Send + Sync,
     ) -> Result<Answer, Refused> {
@@ -102,7 +103,7 @@ impl<W: World> Recoverer<W> {
         let eyes = self.eyes.as_ref().ok_or_else(no_executor)?;
         let observation = self.identified(eyes, machine).await?;
         requests
-            .decommission(admitted, machine, reason, &observation, render)
+            .decommission(admitted, machine, replaced_by, reason, &observation, render)
             .await
     }
 

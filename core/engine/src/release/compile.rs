@@ -53,7 +53,7 @@ pub(crate) async fn machines<W: World>(
 }
 
 /// The build knows which machinery it holds.
-fn built(machinery: &Machinery) -> Result<String, Problem> {
+pub(crate) fn built(machinery: &Machinery) -> Result<String, Problem> {
     let checksum = machinery.checksum.clone().filter(|_| !machinery.replaced);
     checksum.ok_or_else(|| {
         Problem::internal(
@@ -123,16 +123,23 @@ fn input(
     let fragments = 1..=machine.fragments.len();
     Ok(Input {
         cluster: snapshot.cluster.id,
-        mode: match machine.row.platform {
-            // An installed node needs no `machine.install`, as a cloud one never does. The
-            // machinery tells the two apart by nothing else.
-            Platform::Metal if reading.installed => Platform::Cloud,
-            platform => platform,
+        mode: match reading.installed {
+            true => installed(machine.row.platform),
+            false => machine.row.platform,
         },
         base: text(0)?,
         fragments: fragments.map(text).collect::<Result<Vec<_>, _>>()?,
         pins: pinned.pins.clone(),
     })
+}
+
+/// The mode that a running node is validated in. It needs no `machine.install`, as a cloud one never
+/// does, and the machinery tells the two apart by nothing else.
+pub(crate) const fn installed(platform: Platform) -> Platform {
+    match platform {
+        Platform::Metal => Platform::Cloud,
+        platform => platform,
+    }
 }
 
 fn source_of(text: &Text) -> Source {

@@ -17,6 +17,8 @@ mod snapshot;
 mod together;
 mod unit;
 
+pub(crate) use compile::{built, installed};
+
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;

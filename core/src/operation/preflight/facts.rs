@@ -91,6 +91,8 @@ pub struct Current {
     pub assignment: Option<AssignmentAt>,
     pub desired: Option<ReleaseId>,
     pub baseline: Option<BaselineRevision>,
+    /// Applied was proven under another node id than the machine has now.
+    pub installed_again: bool,
 }
 
 /// What is being admitted.

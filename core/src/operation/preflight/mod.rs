@@ -261,6 +261,11 @@ fn binding<R: Rules>(rules: &R, facts: &Facts<'_>) -> Vec<PreflightCause> {
         PreflightCause::AppliedChanged,
     );
     causes.ask(
+        Rule::AppliedOfThisSystem,
+        !facts.current.installed_again,
+        PreflightCause::InstalledAgain,
+    );
+    causes.ask(
         Rule::DesiredUnchanged,
         desired,
         PreflightCause::DesiredChanged,

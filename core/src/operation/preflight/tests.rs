@@ -72,6 +72,7 @@ fn commitment() -> World {
         approval_revoked: false,
         approver_revoked: false,
         current: Current {
+            installed_again: false,
             assignment: None,
             desired: Some(ReleaseId::from_bits(1)),
             baseline: Some(BaselineRevision(1)),

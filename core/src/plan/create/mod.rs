@@ -105,6 +105,8 @@ pub struct CreateFacts<'a> {
     pub applied: Option<&'a Applied>,
     /// The machine is known as a control plane, whatever the release makes of it.
     pub control_plane: bool,
+    /// Applied was proven under another node id than the machine has now.
+    pub installed_again: bool,
     /// The import base of Applied's release, read for an adoption.
     pub applied_base: Option<ImportBaseRevisionId>,
     /// The observed digest of the open drift record, if there is one.
@@ -132,6 +134,8 @@ pub enum CreateRefusal {
     NotDesired { desired: Option<ReleaseId> },
     /// 409 `conflict`: nothing to compare the node with.
     NoApplied,
+    /// 409 `conflict`: its Applied is closed.
+    InstalledAgain,
     /// 409 `conflict`: the machine's configuration is known and has not drifted.
     NothingToAdopt,
     /// 409 `conflict`: the release was compiled from another assignment.

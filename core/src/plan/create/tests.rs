@@ -81,6 +81,7 @@ fn made<R: Rules>(
 ) -> Result<Binding, CreateRefusal> {
     let facts = CreateFacts {
         control_plane: world.control_plane,
+        installed_again: false,
         cluster: ClusterId::from_bits(1),
         machine: MachineId::from_bits(1),
         identity: &world.identity,

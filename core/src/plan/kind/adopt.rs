@@ -25,7 +25,10 @@ pub(super) fn terms<R: Rules>(
     let another = facts
         .applied_base
         .is_some_and(|base| base != covered.import_base);
-    let reason = facts.applied.is_none() || facts.scope.open_drift.is_some() || another;
+    let reason = facts.applied.is_none()
+        || facts.scope.open_drift.is_some()
+        || another
+        || facts.installed_again;
     if !rules.holds(Rule::AdoptNeedsReason, reason) {
         return Err(CreateRefusal::NothingToAdopt);
     }

@@ -20,6 +20,9 @@ pub(super) fn terms<R: Rules>(
             desired: facts.desired,
         });
     }
+    if !rules.holds(Rule::AppliedOfThisSystem, !facts.installed_again) {
+        return Err(CreateRefusal::InstalledAgain);
+    }
     let applied = match facts.applied {
         Some(applied) => Some(applied.digest),
         None if rules.holds(Rule::PlanNeedsApplied, false) => None,

@@ -298,12 +298,14 @@ impl Scope {
     pub fn decommission<R: Rules>(
         self,
         rules: &R,
+        recorded: &crate::machine::MachineIdentity,
         observation: &crate::node_observation::Observation,
     ) -> Result<ScopeState, DecommissionRefusal> {
         if self.state == ScopeState::Retired {
             return Err(DecommissionRefusal::AlreadyRetired);
         }
-        let read = observation.values.identity.value().is_some();
+        // Its replacement may have its address.
+        let read = observation.identity_mismatch(recorded) == Ok(None);
         if !rules.holds(Rule::DecommissionUnobservable, !read) {
             return Err(DecommissionRefusal::Observable(observation.started.id));
         }

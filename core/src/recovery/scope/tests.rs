@@ -120,17 +120,37 @@ fn only_a_machine_that_answers_nothing_is_written_off() {
     silent.values = Values::none(Unread::TalosAccessUnavailable);
     let blocked = scope(ScopeState::Blocked);
     assert_eq!(
-        blocked.decommission(&Enforced, &silent),
+        blocked.decommission(
+            &Enforced,
+            &crate::node_observation::tests::identity(),
+            &silent
+        ),
         Ok(ScopeState::Retired)
     );
     assert_eq!(
-        blocked.decommission(&Enforced, &answers),
+        blocked.decommission(
+            &Enforced,
+            &crate::node_observation::tests::identity(),
+            &answers
+        ),
         Err(DecommissionRefusal::Observable(answers.started.id))
     );
     let control = Without::rules(&[Rule::DecommissionUnobservable]);
-    assert!(blocked.decommission(&control, &answers).is_ok());
+    assert!(
+        blocked
+            .decommission(
+                &control,
+                &crate::node_observation::tests::identity(),
+                &answers
+            )
+            .is_ok()
+    );
     assert_eq!(
-        scope(ScopeState::Retired).decommission(&Enforced, &silent),
+        scope(ScopeState::Retired).decommission(
+            &Enforced,
+            &crate::node_observation::tests::identity(),
+            &silent
+        ),
         Err(DecommissionRefusal::AlreadyRetired)
     );
 }

@@ -177,6 +177,17 @@ impl Set<ClusterId, TalosClusterId> for Session {
     }
 }
 
+impl Set<ClusterId, ClusterRow> for Session {
+    async fn set(&mut self, of: ClusterId, next: ClusterRow) -> Out<()> {
+        let next = |row: &mut ClusterRow| {
+            row.contract.clone_from(&next.contract);
+            row.forwarders.clone_from(&next.forwarders);
+        };
+        let update = self.update_if("change cluster", of, |_, _| true, next);
+        update.await.map(drop)
+    }
+}
+
 impl InsertWith<NewMachine, DbTime> for Session {
     async fn insert_with(&mut self, new: &NewMachine, at: &DbTime) -> Out<()> {
         self.statement("insert machine").await?;

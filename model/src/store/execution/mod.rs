@@ -13,6 +13,7 @@ mod recovery;
 mod release;
 mod release_check;
 mod release_records;
+mod sighting;
 mod standing;
 #[cfg(test)]
 mod tests;

@@ -33,7 +33,7 @@ inserted!(Observation, "insert observation", |new| new.started.id);
 
 /// A machine's completed observations that began after a revision, in the order of their
 /// beginnings.
-fn completed(
+pub(super) fn completed(
     tables: &Tables,
     eye: Eye,
     of: MachineId,

@@ -1,11 +1,13 @@
-//! What stands beside machines' rows, for their answers: five statements for a whole page.
+//! What stands beside machines' rows, for their answers: a few statements for a whole page.
 
 use std::collections::BTreeMap;
 
 use bronzeward_core::node_observation::Unread;
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::problem::Member;
-use bronzeward_engine::ports::store::{DriftRecord, FreezeRecord, Seen, Standing, StandingReads};
+use bronzeward_engine::ports::store::{
+    DriftRecord, Find, FreezeRecord, Seen, SightingsOf, Standing, StandingReads,
+};
 use bronzeward_words::TimelineKind;
 use bronzeward_words::id::MachineId;
 
@@ -132,6 +134,11 @@ impl StandingReads for Session {
             }
         })
         .await?;
+        for (machine, sightings) in Find::find(self, &SightingsOf(machines.to_vec())).await? {
+            if sightings.latest.is_some() {
+                found.entry(machine).or_default().sightings = sightings;
+            }
+        }
         Ok(found)
     }
 }

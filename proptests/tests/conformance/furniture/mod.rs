@@ -93,6 +93,7 @@ pub fn cluster(number: u8, talos: char) -> NewCluster {
         talos_cluster: TalosClusterId::parse(&talos).expect("an identifier"),
         by: actor(1),
         epoch: epoch(),
+        forwarders: Vec::new(),
     }
 }
 

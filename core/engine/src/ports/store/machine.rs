@@ -1,6 +1,6 @@
 //! Clusters, machines and their endpoints.
 
-use bronzeward_core::machine::{Endpoint, IdentityKey, TalosClusterId};
+use bronzeward_core::machine::{Endpoint, Forwarder, IdentityKey, TalosClusterId};
 use bronzeward_core::principal::Actor;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::release::Applied;
@@ -24,6 +24,8 @@ pub struct ClusterRow {
     /// `v1.13`.
     pub contract: String,
     pub talos_cluster: TalosClusterId,
+    /// Empty: those of its talosconfig. Setting the row sets these and the contract.
+    pub forwarders: Vec<Forwarder>,
     pub created_by: PrincipalId,
     pub created_at: DbTime,
 }
@@ -37,6 +39,7 @@ pub struct NewCluster {
     pub endpoint: String,
     pub contract: String,
     pub talos_cluster: TalosClusterId,
+    pub forwarders: Vec<Forwarder>,
     pub by: Actor,
     pub epoch: EpochId,
 }
@@ -80,6 +83,7 @@ impl NewCluster {
             endpoint: self.endpoint.clone(),
             contract: self.contract.clone(),
             talos_cluster: self.talos_cluster.clone(),
+            forwarders: self.forwarders.clone(),
             created_by: self.by.principal,
             created_at: at,
         }

@@ -7,7 +7,7 @@ use bronzeward_core::act::ActEntry;
 use bronzeward_core::dependency::status::Status;
 use bronzeward_core::drift::OpenDrift;
 use bronzeward_core::head::AssignmentAt;
-use bronzeward_core::machine::TalosClusterId;
+use bronzeward_core::machine::{Sightings, TalosClusterId};
 use bronzeward_core::node_observation::{Observation, Started};
 use bronzeward_core::operation::attempt::Attempt;
 use bronzeward_core::plan::Approval;
@@ -44,8 +44,8 @@ use crate::ports::store::{
     Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter, ReferenceRow,
     ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf, RequestKey,
     RequestReads, ResponseRecord, RevisionsOf, RevokedAt, Save, ScopeAccountingOf, ScopeIn, Seed,
-    Set, SourceReads, SourcesOf, StandingReads, TheMonitor, TimelineReads, TimelineWrites,
-    TokenReads, Unended, VersionsOf,
+    Set, SightingsOf, SourceReads, SourcesOf, StandingReads, TheMonitor, TimelineReads,
+    TimelineWrites, TokenReads, Unended, VersionsOf,
 };
 use crate::rows::{
     AppliedRow, ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow,
@@ -111,6 +111,7 @@ pub trait StoreReads:
     + Read<ObservationId, Observation>
     + Read<LastObservation, Observation>
     + Find<ObservedAfter, Observation>
+    + Find<SightingsOf, (MachineId, Sightings)>
     + List<ObservationsOf, ObservationId, Observation>
     + Read<DriftOf, OpenDrift>
     + Read<LastAnnouncement, AnnouncementRow>
@@ -150,6 +151,7 @@ pub trait StoreWrites:
     + Save<TokenId, RevokedAt>
     + InsertWith<NewCluster, DbTime>
     + Set<ClusterId, TalosClusterId>
+    + Set<ClusterId, ClusterRow>
     + InsertWith<NewMachine, DbTime>
     + Set<MachineId, MachineName>
     + Set<MachineId, AppliedRow>

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use bronzeward_core::drift::Cause;
+use bronzeward_core::machine::Sightings;
 use bronzeward_core::plan::waiting::Unseen;
 use bronzeward_core::principal::Signed;
 use bronzeward_core::revision::TimelineRevision;
@@ -28,7 +29,11 @@ pub struct Standing {
     pub freeze: Option<FreezeRecord>,
     /// The reading that began last, where it did not show who the node is.
     pub unseen: Option<Unseen>,
+    pub sightings: Sightings,
 }
+
+/// Of each of these machines, in the order given.
+pub struct SightingsOf(pub Vec<MachineId>);
 
 /// Who froze a machine, and why.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -100,6 +100,7 @@ fn cluster() -> NewCluster {
         talos_cluster: TalosClusterId::parse(&talos).expect("an identifier"),
         by: actor(),
         epoch: id(1),
+        forwarders: Vec::new(),
     }
 }
 

@@ -77,6 +77,7 @@ fn cluster() -> ClusterRow {
         talos_cluster: talos_cluster(),
         created_by: id(1),
         created_at: START,
+        forwarders: Vec::new(),
     }
 }
 

@@ -59,6 +59,20 @@ impl Refusal {
     }
 }
 
+/// Whether a file's owner and mode decide about it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Modes {
+    Closed,
+    /// For a platform that lays files open and keeps others away by other means.
+    Any,
+}
+
+impl Modes {
+    fn admit(self, fault: Option<Refusal>) -> Result<(), Refusal> {
+        fault.filter(|_| self == Modes::Closed).map_or(Ok(()), Err)
+    }
+}
+
 /// A secret file's content, and what is wrong with the file all the same.
 pub struct Judged {
     pub secret: Zeroizing<Vec<u8>>,
@@ -66,19 +80,19 @@ pub struct Judged {
 }
 
 /// The content of a file that only those may read who should.
-pub fn read(path: &Path) -> Result<Zeroizing<Vec<u8>>, Refusal> {
+pub fn read(path: &Path, modes: Modes) -> Result<Zeroizing<Vec<u8>>, Refusal> {
     let judged = read_judged(path)?;
-    judged.fault.map_or(Ok(judged.secret), Err)
+    modes.admit(judged.fault).map(|()| judged.secret)
 }
 
 /// Whether a file is one for a secret as far as its kind and mode say. Who asks need not be the
 /// user that reads it: an operator's tools run as somebody else.
-pub fn check(path: &Path) -> Result<(), Refusal> {
+pub fn check(path: &Path, modes: Modes) -> Result<(), Refusal> {
     let metadata = std::fs::metadata(path).map_err(|_| Refusal::Unreadable)?;
     if !metadata.is_file() {
         return Err(Refusal::NotAFile);
     }
-    fault(metadata.mode()).map_or(Ok(()), Err)
+    modes.admit(fault(metadata.mode()))
 }
 
 /// As [`read`], for a file that earlier versions took whatever its owner and mode: these are

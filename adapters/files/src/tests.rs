@@ -19,7 +19,7 @@ fn write(path: &Path, mode: u32) {
 }
 
 fn taken(path: &Path) -> Result<(), Refusal> {
-    let secret = read(path)?;
+    let secret = read(path, Modes::Closed)?;
     assert_eq!(secret.as_slice(), b"s.planted\n");
     Ok(())
 }
@@ -47,7 +47,7 @@ fn a_kubernetes_secret_is_read_through_its_links_and_after_it_was_swapped() {
     fs::set_permissions(next.join("token"), Permissions::from_mode(0o440)).unwrap();
     symlink("..next", root.path().join("..data_tmp")).unwrap();
     fs::rename(root.path().join("..data_tmp"), root.path().join("..data")).unwrap();
-    assert_eq!(read(&token).unwrap().as_slice(), b"s.next");
+    assert_eq!(read(&token, Modes::Closed).unwrap().as_slice(), b"s.next");
 
     // What `defaultMode` is without a word of its own.
     let root = folder();
@@ -119,7 +119,7 @@ fn what_is_no_file_or_too_long_is_refused_and_a_pipe_is_not_waited_for() {
     let at = |name: &str| root.path().join(name);
     assert_eq!(taken(&at("none")), Err(Refusal::Unreadable));
     assert_eq!(taken(root.path()), Err(Refusal::NotAFile));
-    assert_eq!(check(root.path()), Err(Refusal::NotAFile));
+    assert_eq!(check(root.path(), Modes::Closed), Err(Refusal::NotAFile));
     rustix::fs::mkfifoat(rustix::fs::CWD, at("pipe"), Mode::from_raw_mode(0o600)).unwrap();
     assert_eq!(taken(&at("pipe")), Err(Refusal::NotAFile));
     symlink("gone", at("link")).unwrap();
@@ -137,5 +137,5 @@ fn a_file_that_earlier_versions_took_is_read_with_its_fault() {
     let judged = read_judged(&password).ok().unwrap();
     assert_eq!(judged.fault, Some(Refusal::OpenToAll));
     assert_eq!(judged.secret.as_slice(), b"s.planted\n");
-    assert_eq!(check(&password), Err(Refusal::OpenToAll));
+    assert_eq!(check(&password, Modes::Closed), Err(Refusal::OpenToAll));
 }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bronzeward_engine::ports::provider::Failure;
+use bronzeward_files::Modes;
 use bytes::Bytes;
 use reqwest::Method;
 use reqwest::header::HeaderValue;
@@ -27,7 +28,7 @@ const LONGEST: usize = 64 << 10;
 #[derive(Clone)]
 pub enum Credential {
     /// A file with a token, read at every call.
-    File(PathBuf),
+    File(PathBuf, Modes),
     Login(Login),
 }
 
@@ -48,6 +49,7 @@ pub enum Proof {
     AppRole {
         role_id: String,
         secret_id_file: PathBuf,
+        modes: Modes,
     },
 }
 
@@ -101,7 +103,7 @@ struct Auth {
 
 impl From<PathBuf> for Credential {
     fn from(file: PathBuf) -> Self {
-        Self::File(file)
+        Self::File(file, Modes::Closed)
     }
 }
 
@@ -125,7 +127,7 @@ impl Credential {
             Failure::Credential
         };
         match self {
-            Self::File(file) => token::read(file).map_err(unused),
+            Self::File(file, modes) => token::read(file, *modes).map_err(unused),
             Self::Login(login) => login.token(nodes, identity).await,
         }
     }
@@ -185,15 +187,19 @@ impl Login {
     }
 
     fn body(&self) -> Option<Bytes> {
-        let (proof, secret) = match &self.proof {
-            Proof::Kubernetes { token_file, .. } => (&self.proof, read(token_file)?),
-            Proof::AppRole { secret_id_file, .. } => {
-                let header = token::read(secret_id_file).ok()?;
+        let secret = match &self.proof {
+            Proof::Kubernetes { token_file, .. } => read(token_file)?,
+            Proof::AppRole {
+                secret_id_file,
+                modes,
+                ..
+            } => {
+                let header = token::read(secret_id_file, *modes).ok()?;
                 let text = header.to_str().ok()?.to_owned();
-                (&self.proof, Zeroizing::new(text))
+                Zeroizing::new(text)
             }
         };
-        let request = match proof {
+        let request = match &self.proof {
             Proof::Kubernetes { role, .. } => Request::Kubernetes { role, jwt: &secret },
             Proof::AppRole { role_id, .. } => Request::AppRole {
                 role_id,

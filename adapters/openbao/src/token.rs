@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use bronzeward_files::Refusal;
+use bronzeward_files::{Modes, Refusal};
 use reqwest::header::HeaderValue;
 
 /// Why a token file is not used.
@@ -24,8 +24,8 @@ impl BadToken {
 }
 
 /// Reads the token as a header value that no debug output shows.
-pub(crate) fn read(path: &Path) -> Result<HeaderValue, BadToken> {
-    let text = bronzeward_files::read(path).map_err(BadToken::File)?;
+pub(crate) fn read(path: &Path, modes: Modes) -> Result<HeaderValue, BadToken> {
+    let text = bronzeward_files::read(path, modes).map_err(BadToken::File)?;
     let token = text.trim_ascii();
     let visible = token.iter().all(u8::is_ascii_graphic);
     if token.is_empty() || !visible {
@@ -49,7 +49,7 @@ mod tests {
         let written = |text: &str, mode: u32| {
             fs::write(&path, text).unwrap();
             fs::set_permissions(&path, Permissions::from_mode(mode)).unwrap();
-            read(&path)
+            read(&path, Modes::Closed)
         };
         let token = written(" s.planted\n", 0o640).unwrap();
         assert_eq!(token.as_bytes(), b"s.planted");
@@ -57,6 +57,7 @@ mod tests {
         let open = BadToken::File(Refusal::OpenToAll);
         assert_eq!(written("s.planted", 0o644), Err(open));
         assert_eq!(open.reason(), "open-to-all");
+        assert_eq!(read(&path, Modes::Any), Ok(token));
         for text in ["", " \n", "two words", "a\nb", "s.\u{e9}", "s.\0"] {
             assert_eq!(written(text, 0o600), Err(BadToken::Content), "{text:?}");
         }

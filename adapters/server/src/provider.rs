@@ -14,7 +14,7 @@ const SERVICE_ACCOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount/tok
 /// The provider's endpoint, as every identity reaches it.
 pub fn endpoint(provider: &Provider) -> Result<Endpoint, ServeError> {
     let settings = Settings {
-        addresses: provider.address.list(),
+        addresses: provider.address.0.clone(),
         plain_http_hosts: provider.plain_http_hosts.clone(),
         ca_file: provider.ca_file.clone(),
         namespace: provider.namespace.clone(),
@@ -41,9 +41,12 @@ pub fn endpoint(provider: &Provider) -> Result<Endpoint, ServeError> {
 /// How an identity gets its token; an error for the report's, which is optional.
 pub fn credential(provider: &Provider, identity: Identity) -> Result<Credential, ServeError> {
     let unnamed = part("provider.reportTokenFile", "is not configured");
+    let modes = provider.token_file_modes.into();
     let Some(auth) = &provider.auth else {
         let file = provider.token_file(identity).cloned();
-        return file.map(Credential::from).ok_or(unnamed);
+        return file
+            .map(|file| Credential::File(file, modes))
+            .ok_or(unnamed);
     };
     let unnamed = part("provider.auth.roles.report", "is not configured");
     let role = auth.roles.of(identity).cloned().ok_or(unnamed)?;
@@ -54,6 +57,7 @@ pub fn credential(provider: &Provider, identity: Identity) -> Result<Credential,
             let proof = Proof::AppRole {
                 role_id,
                 secret_id_file,
+                modes,
             };
             ("approle", proof)
         }

@@ -4,6 +4,7 @@
 mod confinement;
 mod faults;
 mod leaks;
+mod minors;
 mod rendering;
 mod trees;
 

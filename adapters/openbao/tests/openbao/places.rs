@@ -1,9 +1,15 @@
 //! A shared provider: everything in a namespace, at other mounts, and identities that log in.
 
+use std::sync::atomic::Ordering;
+
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use bronzeward_core::dependency::Answer;
 use bronzeward_engine::ports::provider::{
-    CompilerSecrets, Creation, DependencyMetadata, IngestionSecrets, TokenProbe, TokenState,
+    CompilerSecrets, Creation, DependencyMetadata, Failure, IngestionSecrets, TokenProbe,
+    TokenState,
 };
+use bronzeward_files::Modes;
 use bronzeward_harness::openbao::{Identity, OpenBao, TRANSIT_KEYS, write_private};
 use bronzeward_openbao::{
     Compiler, Credential, Endpoint, Ingestion, Metadata, Mounts, Proof, Settings,
@@ -11,6 +17,7 @@ use bronzeward_openbao::{
 use serde_json::json;
 
 use crate::common::{cluster, ingestion_keys, key, path_in, string, text};
+use crate::responder::Responder;
 
 /// What the guide has an operator do, in the namespace `ops` with KV at `team/kv`.
 async fn set_up(bao: &OpenBao) {
@@ -65,6 +72,7 @@ async fn login(bao: &OpenBao, identity: Identity) -> Credential {
     let proof = Proof::AppRole {
         role_id,
         secret_id_file,
+        modes: Modes::Closed,
     };
     Credential::login("approle", proof)
 }
@@ -105,4 +113,69 @@ async fn identities_log_in_to_a_namespace_and_again_when_their_token_is_gone() {
             .unwrap();
         assert_eq!(compiler.probe_token().await, TokenState::Dead);
     }
+}
+
+/// A projected token as Kubernetes lays it. Its signature is the API server's to judge.
+fn service_account_token(name: &str) -> String {
+    let claims = json!({
+        "iss": "https://kubernetes.example",
+        "sub": format!("system:serviceaccount:ops:{name}"),
+        "iat": 1_700_000_000,
+        "exp": 4_000_000_000_u32,
+        "kubernetes.io": { "namespace": "ops", "serviceaccount": { "name": name, "uid": "7" } },
+    });
+    let parts = [json!({ "alg": "RS256" }), claims, json!("signature")];
+    parts
+        .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
+        .join(".")
+}
+
+#[tokio::test]
+async fn a_pod_logs_in_once_by_its_service_account_and_another_account_does_not() {
+    let user = json!({ "username": "system:serviceaccount:ops:bronzeward", "uid": "7" });
+    let review = json!({ "status": { "authenticated": true, "user": user } });
+    let kubernetes = Responder::with_body("201 Created", "", &review.to_string()).await;
+    let bao = OpenBao::own().await.unwrap();
+    let config = json!({
+        "kubernetes_host": kubernetes.address,
+        "kubernetes_ca_cert": "unused over plain HTTP",
+        "disable_local_ca_jwt": true,
+    });
+    let role = json!({
+        "bound_service_account_names": "bronzeward",
+        "bound_service_account_namespaces": "ops",
+        "token_policies": [Identity::Compiler.policy()],
+        "token_no_default_policy": true,
+    });
+    for (path, body) in [
+        ("sys/auth/pods", json!({ "type": "kubernetes" })),
+        ("auth/pods/config", config),
+        ("auth/pods/role/compiler", role),
+    ] {
+        bao.root()
+            .expect("POST", path, Some(body), 204)
+            .await
+            .unwrap();
+    }
+    let file = bao.dir().join("service-account");
+    let proof = Proof::Kubernetes {
+        role: "compiler".to_owned(),
+        token_file: file.clone(),
+    };
+    let endpoint = Endpoint::new(&Settings::new(bao.address())).unwrap();
+    let compiler = Compiler::new(
+        &endpoint,
+        Credential::login("pods", proof),
+        key("bw-artifact"),
+    );
+    for (account, expected) in [
+        ("default", Err(Failure::Credential)),
+        ("bronzeward", Ok(())),
+        ("bronzeward", Ok(())),
+    ] {
+        std::fs::write(&file, service_account_token(account)).unwrap();
+        let encrypted = compiler.encrypt_artifact(&text("machine: {}")).await;
+        assert_eq!(encrypted.map(drop), expected, "{account}");
+    }
+    assert_eq!(kubernetes.connections.load(Ordering::SeqCst), 1);
 }

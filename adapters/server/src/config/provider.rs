@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use bronzeward_files::Modes;
 use serde::Deserialize;
 
+use super::value::OneOrMore;
 use super::{ConfigError, refuse};
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Provider {
     /// One address, or those of several nodes.
-    pub address: Addresses,
+    pub address: OneOrMore,
     #[serde(default, rename = "plainHTTPHosts")]
     pub plain_http_hosts: Vec<String>,
     /// The PEM file of the authority that signs the provider's certificate.
@@ -27,20 +29,24 @@ pub struct Provider {
     pub executor_token_file: Option<PathBuf>,
     pub metadata_token_file: Option<PathBuf>,
     pub report_token_file: Option<PathBuf>,
+    /// For the files of secret ids too.
+    #[serde(default)]
+    pub token_file_modes: TokenFileModes,
 }
 
-#[derive(Clone, Debug, Deserialize)]
-#[serde(untagged)]
-pub enum Addresses {
-    One(String),
-    Several(Vec<String>),
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum TokenFileModes {
+    #[default]
+    Closed,
+    Any,
 }
 
-impl Addresses {
-    pub fn list(&self) -> Vec<String> {
-        match self {
-            Self::One(address) => vec![address.clone()],
-            Self::Several(addresses) => addresses.clone(),
+impl From<TokenFileModes> for Modes {
+    fn from(modes: TokenFileModes) -> Self {
+        match modes {
+            TokenFileModes::Closed => Modes::Closed,
+            TokenFileModes::Any => Modes::Any,
         }
     }
 }
@@ -197,7 +203,8 @@ impl Provider {
             if !seen.insert(file) {
                 return Err(refuse(place, "is another identity's file"));
             }
-            bronzeward_files::check(file).map_err(|refusal| refuse(place, refusal.rule()))?;
+            bronzeward_files::check(file, self.token_file_modes.into())
+                .map_err(|refusal| refuse(place, refusal.rule()))?;
         }
         Ok(())
     }
@@ -207,7 +214,8 @@ impl Provider {
     pub fn check_tokens(&self) -> Result<(), ConfigError> {
         for (place, file) in self.token_files() {
             if self.report_token_file.as_ref() != Some(file) {
-                bronzeward_files::read(file).map_err(|refusal| refuse(place, refusal.rule()))?;
+                bronzeward_files::read(file, self.token_file_modes.into())
+                    .map_err(|refusal| refuse(place, refusal.rule()))?;
             }
         }
         Ok(())
@@ -220,9 +228,6 @@ impl Provider {
 
     /// Each identity has a token file, or all of them log in.
     fn check_identities(&self) -> Result<(), ConfigError> {
-        if self.address.list().is_empty() {
-            return Err(refuse("provider.address", "names one node at least"));
-        }
         for (identity, place) in IDENTITIES {
             match (&self.auth, self.token_file(identity)) {
                 (Some(_), Some(_)) => {

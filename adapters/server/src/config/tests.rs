@@ -107,7 +107,7 @@ fn a_path_is_from_the_credentials_of_the_service_or_from_the_configurations_fold
 }
 
 #[test]
-fn a_token_file_that_everybody_may_read_is_refused_by_its_place_and_rule() {
+fn a_token_file_that_everybody_may_read_is_refused_unless_any_mode_is_asked_for() {
     let folder = tempfile::tempdir().unwrap();
     for name in ["ingestion", "compiler", "executor", "metadata"] {
         let file = folder.path().join(name);
@@ -123,6 +123,11 @@ fn a_token_file_that_everybody_may_read_is_refused_by_its_place_and_rule() {
     assert_eq!(refused.place, "provider.executorTokenFile");
     assert!(refused.rule.contains("0440"));
     assert!(config.provider.unwrap().check_tokens().is_err());
+
+    let any = with_tokens(folder.path().to_str().unwrap());
+    let config = parse(&format!("{any}  tokenFileModes: any\n")).unwrap();
+    config.check().unwrap();
+    config.provider.unwrap().check_tokens().unwrap();
 }
 
 #[test]
@@ -313,7 +318,7 @@ fn identities_have_token_files_or_log_in() {
     let config = parse(&with(&kubernetes)).unwrap();
     config.check().unwrap();
     assert_eq!(
-        config.provider.unwrap().address.list(),
+        config.provider.unwrap().address.0,
         ["https://a", "https://b"]
     );
     for (more, place) in [

@@ -14,9 +14,9 @@ mod yaml;
 pub use json::{BodyError, Checked, Json, MAX_BODY_BYTES, parse_body};
 pub use value::{InputText, Text, TextForm, Timestamp, Whole, form};
 
-/// The API's revision within v1, which every addition raises by one. `GET /api/v1/server`
-/// answers it.
-pub const API_REVISION: u32 = 11;
+/// The API's revision within v1, raised once for each release that adds to it.
+/// `GET /api/v1/server` answers it.
+pub const API_REVISION: u32 = 12;
 
 #[cfg(test)]
 mod tests;

@@ -205,7 +205,7 @@ impl<W: World> Planner<'_, W> {
                 let base = covered.facts.import_base;
                 let rows = acting.rows();
                 rows.insert(&PlanRecord {
-                    binding: binding.clone().into(),
+                    binding: binding.clone(),
                     import_base: base,
                     evidence: evidence.clone(),
                     act: act.id,

@@ -1,6 +1,8 @@
 //! How an operation ends, and who may take it over: an attempt that was
 //! recorded, its answer, and what is read afterwards, each with what must not end it.
 
+mod takeover;
+
 use std::sync::Arc;
 
 use bronzeward_core::operation::attempt::ResponseClass;
@@ -18,6 +20,7 @@ use super::{Witness, rows};
 use crate::ports::node;
 use crate::seed::End;
 use crate::server::{LEASE, Server};
+use takeover::{ended, live, unseen};
 
 /// One attempt that was recorded.
 pub(super) struct Sent {
@@ -347,41 +350,6 @@ fn judged_unsent(stage: &mut Stage) -> Step {
         return Err(End::Error("a lapsed takeover".to_owned()));
     };
     stage.judge_operation(&desk, &owned).map(drop)
-}
-
-/// A pass takes what a live owner is about to send.
-fn live(stage: &mut Stage) -> Step {
-    let (desk, _, _, owned) = unsent(stage)?;
-    let row = stage.operation(owned.operation)?;
-    stage.take_over(&desk, &row).map(drop)
-}
-
-/// A pass that read the operation before another took it, whose lease has lapsed too.
-fn unseen(stage: &mut Stage) -> Step {
-    let (desk, server, _, owned) = unsent(stage)?;
-    let row = stage.operation(owned.operation)?;
-    stage.pass(LEASE + Span::seconds(1))?;
-    stage.take_over(&desk, &row)?;
-    stage.pass(LEASE + Span::seconds(1))?;
-    stage.take_over(&server, &row).map(drop)
-}
-
-/// A pass that read the operation before it ended.
-fn ended(stage: &mut Stage) -> Step {
-    let (desk, _, subject, owned) = unsent(stage)?;
-    stage.pass(LEASE + Span::seconds(1))?;
-    let row = stage.operation(owned.operation)?;
-    let Some(owned) = stage.take_over(&desk, &row)? else {
-        return Err(End::Error("a lapsed takeover".to_owned()));
-    };
-    let row = stage.operation(owned.operation)?;
-    let approval = subject.approval;
-    stage.asked(&desk, super::stage::APPROVER, move |hand| async move {
-        hand.revoke_approval(approval).await
-    })?;
-    stage.judge_operation(&desk, &owned)?;
-    stage.pass(LEASE + Span::seconds(1))?;
-    stage.take_over(&desk, &row).map(drop)
 }
 
 const COMPLETED: &str = "a completion rests on a later reading of what was bound";

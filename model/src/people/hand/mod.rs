@@ -3,20 +3,19 @@
 //!
 //! What `http` does between a request and the engine is done here: authenticate, authorise, admit.
 
+mod asked;
+
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use bronzeward_core::principal::authority::authorise;
+use bronzeward_core::principal::Roles;
 use bronzeward_core::principal::token::TokenText;
-use bronzeward_core::principal::{Actor, Roles};
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::recovery::StartMode;
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_core::revision::Etag;
 use bronzeward_core::time::Span;
-use bronzeward_engine::ports::Notifier;
-use bronzeward_engine::principal::authenticate::{Authenticator, NotAuthenticated};
 use bronzeward_engine::request::{Admitted, Answer, Refused, Rendered, Requests};
 use bronzeward_words::id::{EpochId, OperationId, RequestId};
 use bronzeward_words::rules::Rules;
@@ -24,13 +23,13 @@ use bronzeward_words::{Action, Role};
 
 use super::view::View;
 use crate::call::{call, send};
-use crate::change::{Answered, Outside};
 use crate::faults::Fault;
 use crate::ports::runtime::human_token;
 use crate::sched::{Leaf, ProcessId, Wait};
 use crate::server::{Asking, Server};
 use crate::sim::Sim;
 use crate::world::Model;
+use asked::Asked;
 
 /// Who asks: a subject, and the groups that give it roles.
 #[derive(Clone, Copy, Debug)]
@@ -326,84 +325,6 @@ fn fingerprint(route: &str, text: &str) -> Fingerprint {
     }
     digest[24..].copy_from_slice(&sum.to_be_bytes());
     Fingerprint { digest, key: None }
-}
-
-/// One request as it arrives at a server.
-struct Asked {
-    route: Route,
-    key: IdempotencyKey,
-    fingerprint: Fingerprint,
-    request: RequestId,
-    expected: Option<EpochId>,
-    credential: String,
-}
-
-impl Asked {
-    async fn serve(
-        self,
-        sim: &Sim,
-        server: Arc<Server>,
-        act: impl Fn(Arc<Server>, Admitted) -> Acting + Send,
-    ) -> Result<Answer, Refused> {
-        let rules = server.db.rules();
-        let authenticator = Authenticator::<Model> {
-            db: &server.db,
-            humans: &server.humans,
-            access: &server.access,
-        };
-        let who = authenticator.authenticate(&self.credential).await;
-        let who = who.map_err(|refusal| match refusal {
-            NotAuthenticated::Refused(_) => {
-                Refused::from(Problem::new(ProblemCode::Unauthenticated))
-            }
-            NotAuthenticated::Revoked => Problem::new(ProblemCode::IdentityRevoked).into(),
-            NotAuthenticated::Unavailable(problem) => problem.into(),
-        })?;
-        let (route, action) = (self.route, self.route.action);
-        let role = authorise(
-            &rules,
-            who.kind,
-            &who.roles,
-            action.roles,
-            action.human_only,
-        )
-        .map_err(|_| Refused::from(Problem::new(ProblemCode::Forbidden)))?;
-        route.served.by(&rules, server.db.start_mode())?;
-        let principal = authenticator.principal(&who).await?;
-        let admitted = Admitted {
-            actor: Actor {
-                principal,
-                role,
-                kind: who.kind,
-            },
-            key: self.key,
-            fingerprint: self.fingerprint,
-            recomputed: None,
-            expected_epoch: self.expected,
-            request: self.request,
-            method: "POST",
-            route: route.name,
-        };
-        let (key, fingerprint) = (admitted.key.clone(), admitted.fingerprint.clone());
-        let answer = act(Arc::clone(&server), admitted).await?;
-        if let Some(worker) = action.wake {
-            server.notifier.wake(worker);
-        }
-        let answered = Answered {
-            process: server.id,
-            route: route.name,
-            principal,
-            key,
-            fingerprint,
-            status: answer.rendered.status,
-            body: answer.rendered.body.clone(),
-            replayed: answer.replayed,
-            epoch: answer.read.epoch,
-        };
-        let event = Outside::Answered(Box::new(answered));
-        sim.state().journal.outside(event);
-        Ok(answer)
-    }
 }
 
 /// An answer that says one thing: what was made.

@@ -4,34 +4,30 @@
 //! the job comes last: its worker extends its lease for as long as all that takes. The body begins
 //! by looking for its own effect, so it can be run again after a lost COMMIT answer.
 
+mod recheck;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use bronzeward_core::node_observation::{PublicationContext, publication_evidence};
 use bronzeward_core::operation::job::Event;
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::Installation;
-use bronzeward_core::recovery::scope::ScopeState;
-use bronzeward_core::release::{
-    ExistingRelease, HeadCheck, MachineCheck, RecheckRefusal, StaleInput, commit_checks,
-    existing_release, recheck,
-};
-use bronzeward_core::revision::Revision;
+use bronzeward_core::release::{ExistingRelease, StaleInput, existing_release};
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::{HeadId, ImportBaseRevisionId, MachineId, OperationId, ReleaseId};
+use bronzeward_words::id::{HeadId, MachineId, ReleaseId};
 use bronzeward_words::rules::{Rule, Rules};
 
 use super::job::{Owned, controller, locked, owner};
 use super::readings::Reading;
 use super::snapshot::Snapshot;
 use super::unit::Unit;
-use super::{Stop, Worker, identity, refusal, stop};
+use super::{Stop, Worker, refusal, stop};
 use crate::ingestion::ownership::event;
 use crate::node_observation::owns;
 use crate::ports::store::{
-    Condition, Desired, DraftChange, Find, Guard, HeadMove, HeadsNamed, JobEnd, LastEndpointChange,
-    LockMode, ObservedAfter, OperationChange, Read, Select, Snapshot as _, Store, StoreTx, Written,
+    Condition, Desired, DraftChange, Find, Guard, HeadMove, HeadsNamed, JobEnd, LockMode,
+    OperationChange, Read, Select, Snapshot as _, Store, StoreTx, Written,
 };
-use crate::rows::{DraftRow, DraftStateRow, HeadRow, MachineRow, OperationRow};
+use crate::rows::{DraftRow, HeadRow, MachineRow, OperationRow};
 use crate::tx::level::{Draft, Start};
 use crate::tx::{Abort, Ended, Failure, Held, Kind, Refusal, Tx, lock_by, transact};
 use crate::world::{RawTx, World};
@@ -171,147 +167,6 @@ impl<W: World> Commit<'_, W> {
             operation,
             at,
         })
-    }
-
-    /// Compares every input with what the snapshot read and the draft was edited from.
-    async fn compare<T: StoreTx>(&self, under: &mut Under<T>) -> Result<(), Abort<Refused>> {
-        let rules = self.worker.db.rules();
-        let open = under.draft.state == DraftStateRow::Open
-            && under.draft.etag.revision == self.owned.bound.revision;
-        if !rules.holds(Rule::DraftOpen, open) {
-            return Err(refusal::draft_moved(under.draft.id).into());
-        }
-        let actual: BTreeMap<HeadId, Revision> = under
-            .heads
-            .iter()
-            .map(|head| (head.id, head.etag.revision))
-            .collect();
-        let mut heads: Vec<HeadCheck> = Vec::new();
-        let changed = self.snapshot.changed.iter();
-        heads.extend(changed.map(|(head, change)| HeadCheck {
-            head: *head,
-            expected: change.base,
-            actual: actual.get(head).copied(),
-            changed: true,
-        }));
-        let unchanged = self.snapshot.unchanged.iter();
-        heads.extend(unchanged.map(|(head, revision)| HeadCheck {
-            head: *head,
-            expected: *revision,
-            actual: actual.get(head).copied(),
-            changed: false,
-        }));
-        heads.sort_by_key(|check| check.head);
-        let machines = self.machine_checks(under).await?;
-        commit_checks(&rules, &heads, &machines).map_err(|refused| refusal::commit(&refused))?;
-        Ok(())
-    }
-
-    async fn machine_checks<T: StoreTx>(
-        &self,
-        under: &mut Under<T>,
-    ) -> Result<Vec<MachineCheck>, Abort<Refused>> {
-        let cluster = self.snapshot.cluster.id;
-        // Read by a statement after the states' locks.
-        let bases = under.tx.rows().applied_bases(cluster).await?;
-        let bases: BTreeMap<MachineId, ImportBaseRevisionId> = bases.into_iter().collect();
-        let holders = under.tx.rows().scope_holders(cluster).await?;
-        let holders: BTreeMap<MachineId, OperationId> = holders.into_iter().collect();
-        let recovery = under.installation.recovery_mode;
-        let epoch = under.installation.epoch;
-        let mut checks = Vec::with_capacity(under.machines.len());
-        for row in &under.machines {
-            let own = self
-                .snapshot
-                .machines
-                .iter()
-                .position(|it| it.row.id == row.id);
-            let covered = own.and_then(|position| self.snapshot.machines.get(position));
-            let from_draft = covered.is_some_and(|it| it.covered.from_draft);
-            let evidence_holds = match own.and_then(|position| self.evidence.get(position)) {
-                Some(chosen) => self.evidence_holds(under.tx.rows(), row, chosen).await?,
-                None => covered.is_none(),
-            };
-            checks.push(MachineCheck {
-                machine: row.id,
-                compiled_on: covered
-                    .filter(|_| !from_draft)
-                    .map(|it| it.covered.import_base),
-                actual: bases.get(&row.id).copied(),
-                covered: covered.is_some(),
-                left_out: self.snapshot.left_out.iter().any(|it| it.machine == row.id),
-                from_draft,
-                retired: row.scope == ScopeState::Retired,
-                assignment_changed: self.snapshot.assignment_changed.contains(&row.id),
-                holder: holders.get(&row.id).copied(),
-                recovery_closed: recovery && !row.scope.lets_exit(epoch),
-                evidence_holds,
-            });
-        }
-        Ok(checks)
-    }
-
-    async fn evidence_holds<T: StoreTx>(
-        &self,
-        rows: &mut T,
-        row: &MachineRow,
-        reading: &Reading,
-    ) -> Result<bool, Abort<Refused>> {
-        let chosen = &reading.observation;
-        let recorded = rows
-            .find(&ObservedAfter(row.id, chosen.started.basis))
-            .await?;
-        let endpoint_changed = rows.read(LastEndpointChange(row.id)).await?;
-        let fence = &self.owned.fence;
-        let by = bronzeward_core::principal::Controller {
-            owner: fence.owner.clone(),
-            generation: Some(fence.generation),
-            epoch: fence.epoch,
-        };
-        let context = PublicationContext {
-            machine: row.id,
-            operation: self.owned.operation,
-            controller: &by,
-            epoch: fence.epoch,
-            generation: fence.generation,
-            identity: &identity(row),
-            contract: reading.minor,
-            access_path: &format!("access/talos/{}", self.snapshot.cluster.id),
-            endpoint: row.endpoint,
-            endpoint_changed,
-        };
-        let rules = self.worker.db.rules();
-        Ok(publication_evidence(&rules, &context, chosen, &recorded))
-    }
-
-    /// Seeds the versions' statuses and looks at them again, a concurrent publication's
-    /// included.
-    async fn dependencies<T: StoreTx>(&self, under: &mut Under<T>) -> Result<(), Abort<Refused>> {
-        let rows = under.tx.rows();
-        rows.insert_with(&self.unit.seeds, &under.at).await?;
-        let objects = self.unit.named.iter().map(|named| named.object.clone());
-        let rules = self.worker.db.rules();
-        let shared = lock_by(&rules, Rule::StatusesShared, LockMode::Share);
-        let statuses = rows.hold_statuses(&objects.collect(), shared).await?;
-        let Err(refused) = recheck(&rules, &self.unit.named, &statuses) else {
-            return Ok(());
-        };
-        let (dependency, changed) = match refused {
-            RecheckRefusal::IdentityChanged { dependency } => (dependency, true),
-            RecheckRefusal::NotRetained { dependency } => (dependency, false),
-        };
-        let row = statuses.iter().find(|row| row.id == dependency);
-        let seed = row.and_then(|row| {
-            let mut seeds = self.unit.seeds.iter();
-            seeds.find(|seed| {
-                seed.dependency.object == row.object && seed.dependency.version == row.version
-            })
-        });
-        let problem = match seed {
-            Some(seed) => refusal::rechecked(seed.kv, &seed.dependency, changed),
-            None => Problem::internal("A status row fits no version of the release."),
-        };
-        Err(problem.into())
     }
 
     async fn write<T: StoreTx>(

@@ -157,7 +157,7 @@ const APPLIES: &str = "
      CROSS JOIN LATERAL (
            SELECT at FROM timeline_event WHERE operation_id = o.id AND kind = 'operation-state'
             ORDER BY number DESC LIMIT 1) e
-     WHERE o.kind = 'apply-config' AND o.state = 'completed'";
+     WHERE o.kind <> 'adopt' AND o.state = 'completed'";
 
 const PUBLICATIONS: &str = "
     SELECT o.state, e.at - o.created_at

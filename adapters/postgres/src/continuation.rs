@@ -24,7 +24,7 @@ const EARLIER_FAILURES: &str = "\
            SELECT at FROM timeline_event
             WHERE operation_id = o.id AND kind = 'operation-state'
             ORDER BY number DESC LIMIT 1) e ON true
-     WHERE o.kind = 'apply-config' AND o.state IN ('failed', 'rejected')
+     WHERE o.state IN ('failed', 'rejected')
        AND p.release_id = ANY($1)
      ORDER BY p.release_id, o.seq DESC";
 

@@ -74,7 +74,7 @@ impl Binding {
 
     /// Whether carrying it out overwrites a configuration no reviewer has seen.
     pub const fn is_revert(&self) -> bool {
-        matches!(self.terms, Terms::ApplyConfig(_)) && self.drift.is_some()
+        self.terms.kind().sends() && self.drift.is_some()
     }
 }
 

@@ -205,7 +205,7 @@ pub(super) fn gate(case: &Case<'_>, binding: &Binding) -> Verdict {
         return violation("no mutation through a closed gate", said);
     }
     // A freeze stops what would be sent, and no adoption record.
-    let sends = matches!(binding.terms, Terms::ApplyConfig(_));
+    let sends = !matches!(binding.terms, Terms::Adopt(_));
     if sends && machine.frozen {
         return violation(
             "no mutation through a closed gate",
@@ -277,7 +277,7 @@ fn earlier(case: &Case<'_>, binding: &Binding, attempt: &Attempt) -> Verdict {
         .filter(|one| one.number < attempt.number)
         .collect();
     let id = attempt.id;
-    let Terms::ApplyConfig(deadlines) = binding.terms else {
+    let Some(deadlines) = binding.terms.deadlines() else {
         return violation("only an apply-config plan sends", format!("{id}"));
     };
     if delivery::confirms(case, binding, attempt) {

@@ -286,7 +286,7 @@ fn refused(case: &Case<'_>, machine: MachineId, entry: &EntryRow) -> Verdict {
         return Ok(());
     };
     let binding = case.binding(plan).filter(|binding| {
-        let applies = matches!(binding.terms, Terms::ApplyConfig(_));
+        let applies = !matches!(binding.terms, Terms::Adopt(_));
         entry.kind == TimelineKind::Refusal && entry.operation.is_none() && applies
     });
     let Some(binding) = binding else {

@@ -204,7 +204,7 @@ impl Nodes {
             return violation("Applied changes on a completion or an adoption", said);
         };
         let digest = ConfigDigest::from_bytes(applied.digest);
-        let apply = operation.row.kind == OperationKind::ApplyConfig;
+        let apply = operation.row.kind != OperationKind::Adopt;
         if apply && (binding.release != applied.release || binding.artifact_digest != digest) {
             let said = format!("{machine}: another release or digest than the plan's");
             return violation("Applied is what the plan bound", said);

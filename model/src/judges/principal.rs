@@ -306,7 +306,7 @@ fn marked(case: &Case<'_>, record: &ApprovalRecord) -> Verdict {
     {
         return violation("an approval of one's own release says so", said());
     }
-    let applies = matches!(binding.terms, Terms::ApplyConfig(_));
+    let applies = !matches!(binding.terms, Terms::Adopt(_));
     match (applies && binding.drift.is_some()) == approval.unseen_overwrite {
         true => Ok(()),
         false => violation("an approval of an unseen overwrite says so", said()),

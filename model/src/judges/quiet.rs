@@ -91,7 +91,7 @@ pub fn look(state: &State) -> Verdict {
                     .and_then(|machine| crate::furniture::in_force(state, machine));
                 // What somebody else brought there completes nothing that was never sent.
                 let own = !attempts.is_empty() && now == Some(binding.artifact_digest);
-                matches!(binding.terms, Terms::ApplyConfig(_))
+                !matches!(binding.terms, Terms::Adopt(_))
                     && now != Some(binding.pre_dispatch_digest)
                     && !own
             });

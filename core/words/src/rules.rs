@@ -273,6 +273,8 @@ rules! {
     EtcdNotTwoMembers: Decision;
     /// Without it the next machine is changed after a change that has cost etcd a member.
     EtcdMembersKept: Decision;
+    /// Without it the next control plane is changed before this one has restarted with its change.
+    ControlPlaneWatched: Decision;
     /// Without it an operation waits for a reboot that will bring something else.
     StagedIsSaved: Decision;
     /// Without it a node that is rebooted late fails its operation while it starts.

@@ -28,6 +28,13 @@ pub fn look(case: &Case<'_>) -> Verdict {
             {
                 "what may be taken back completes nothing"
             }
+            ("completed", Mode::NoReboot | Mode::Try { .. })
+                if binding.delivery.control_plane
+                    && (case.now - last.at).as_micros() * 10
+                        < (last.verification_deadline - last.at).as_micros() =>
+            {
+                "a control plane is watched while it restarts"
+            }
             _ => continue,
         };
         return violation(broken, format!("{}", row.id));

@@ -69,6 +69,17 @@ fn member_lost(stage: &mut Stage) -> Step {
     stage.until_state(&subject, "failed")
 }
 
+/// Its pods restart a moment after the answer, and do not come back.
+fn ails_later(stage: &mut Stage) -> Step {
+    cluster(stage, 3)?;
+    let subject = stage.subject()?;
+    stage.controller()?;
+    stage.until_state(&subject, "verifying")?;
+    stage.pass(Span::seconds(1))?;
+    stage.on_node(&subject, |node| node.ailing = true)?;
+    stage.until_state(&subject, "failed")
+}
+
 const SPARED: &str = "a control plane is changed while etcd can spare it";
 
 pub const WITNESSES: &[Witness] = rows! {
@@ -87,6 +98,8 @@ pub const WITNESSES: &[Witness] = rows! {
     "one plan of two allows two members", [EtcdNotTwoMembers], SPARED, two_members;
     "a change costs a member", [EtcdMembersKept], "a completed change has left etcd its members",
         member_lost;
+    "a control plane ails a moment after its answer", [ControlPlaneWatched],
+        "a control plane is watched while it restarts", ails_later;
     "workers are ready before their control plane", [ControlPlanesFirst],
         "workers follow control planes", |stage| mended(stage, 1, |node| node.ailing = true);
 };

@@ -125,7 +125,10 @@ impl<W: World> Controller<W> {
             purpose,
             plan: Some(binding.id),
             operation: Some(operation),
-            route: self.route(binding),
+            // A reboot may bring the node up at another address, and its identity is checked anyway.
+            route: self
+                .route(binding)
+                .filter(|_| binding.delivery.mode != Mode::Staged),
             fence: fence.cloned(),
             asked: asked(binding),
         };

@@ -4,7 +4,7 @@ use super::{Completion, Ended, Evidence, Undecided};
 use crate::node_observation::Observation;
 use crate::operation::control_plane::members_kept;
 use crate::plan::delivery::Mode;
-use crate::time::DbTime;
+use crate::time::{DbTime, Span};
 use bronzeward_words::Purpose;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::rules::{Rule, Rules};
@@ -23,6 +23,9 @@ pub(super) fn judge<R: Rules>(
         None => true,
     };
     if ready && members_kept(rules, bound, evidence.before, observation)? {
+        if !rules.holds(Rule::ControlPlaneWatched, watched(evidence, observation)) {
+            return Some(Ended::Blocked(Undecided::Unhealthy));
+        }
         let observation = observation.started.id;
         return Some(Ended::Completed(Completion {
             observation,
@@ -46,6 +49,20 @@ pub(super) fn judge<R: Rules>(
         true => Some(Ended::contradicted_by(observation)),
         false => in_time(observation).then_some(Ended::Blocked(Undecided::Unhealthy)),
     }
+}
+
+/// A control plane restarts its pods after it has answered, and is ready with the old ones until
+/// then. So its health counts once a tenth of the verification has gone by, or after a boot.
+fn watched(evidence: &Evidence<'_>, observation: &Observation) -> bool {
+    let delivery = evidence.binding.delivery;
+    if !delivery.control_plane || delivery.mode == Mode::Staged {
+        return true;
+    }
+    evidence.attempts.last().is_none_or(|last| {
+        let answered = last.response.map_or(last.at, |answer| answer.at);
+        let tenth = Span::micros((last.verification_deadline - last.at).as_micros() / 10);
+        observation.started.started_at >= answered + tenth
+    })
 }
 
 /// Until when the node may take to be healthy. For a staged configuration that counts from the

@@ -55,7 +55,7 @@ pub struct Failure {
     digest: Option<ConfigDigest>,
 }
 
-/// The node runs what it ran, and has saved the artifact for its next boot.
+/// The node has saved the artifact for its next boot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Saved {
     observation: ObservationId,
@@ -141,7 +141,7 @@ pub enum Undecided {
     NoReading,
     /// A reading with a higher basis says otherwise.
     Contradicted,
-    /// The digest is right and health is not, before the deadline.
+    /// The digest is right and health is not proven, before the deadline.
     Unhealthy,
     /// Nothing was sent, the node is as it was, and the gate is closed.
     GateClosed,

@@ -9,15 +9,15 @@ use crate::plan::delivery::{Mode, accepted};
 use crate::time::DbTime;
 use bronzeward_words::rules::{Rule, Rules};
 
-/// A node that does not run the artifact contradicts the plan, unless it has it staged.
+/// A node that does not run the artifact contradicts the plan, unless it has it staged: whatever
+/// it runs meanwhile, its next boot brings the artifact.
 pub(super) fn not_in_force<R: Rules>(
     rules: &R,
     evidence: &Evidence<'_>,
     observation: &Observation,
 ) -> Option<Ended> {
     let bound = evidence.binding;
-    let as_before = observation.runs(bound.pre_dispatch_digest);
-    if bound.delivery.mode != Mode::Staged || !as_before {
+    if bound.delivery.mode != Mode::Staged {
         return Some(Ended::contradicted_by(observation));
     }
     let saved = match observation.values.saved {

@@ -2,6 +2,7 @@ use super::*;
 use crate::node_observation::tests::{observation, seen};
 use crate::node_observation::{Health, Read, Unread};
 use crate::operation::attempt::tests::{answered, attempt};
+use crate::plan::delivery::Mode;
 use crate::plan::tests::{ARTIFACT, BEFORE, at, binding};
 use bronzeward_without::Without;
 use bronzeward_words::rules::Enforced;
@@ -37,11 +38,14 @@ fn unsent(observations: Vec<Observation>) -> World {
 }
 
 fn judge<R: Rules>(rules: &R, world: &World) -> Classification {
-    let binding = binding();
+    judge_bound(rules, &binding(), world)
+}
+
+fn judge_bound<R: Rules>(rules: &R, binding: &Binding, world: &World) -> Classification {
     classify(
         rules,
         &Evidence {
-            binding: &binding,
+            binding,
             before: None,
             attempts: &world.attempts,
             observations: &world.observations,
@@ -354,4 +358,27 @@ fn values_that_were_not_read_neither_complete_nor_fail() {
         let world = self::world(ResponseClass::Accepted, vec![nameless]);
         assert_eq!(judge(&Enforced, &world), NO_READING);
     }
+}
+
+#[test]
+fn what_the_next_boot_brings_stays_staged_whatever_the_node_runs_meanwhile() {
+    let mut bound = binding();
+    bound.delivery.mode = Mode::Staged;
+    let with_saved = |saved| {
+        let mut tried = reading(Purpose::Completion, 11, b"somebody's try");
+        tried.values.saved = Read::Value(saved);
+        judge_bound(
+            &Enforced,
+            &bound,
+            &world(ResponseClass::Accepted, vec![tried]),
+        )
+    };
+    assert!(matches!(
+        with_saved(bound.artifact_digest),
+        Classification::Staged(_)
+    ));
+    assert!(matches!(
+        with_saved(bound.pre_dispatch_digest),
+        Classification::Failed(_)
+    ));
 }

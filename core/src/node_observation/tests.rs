@@ -1,6 +1,7 @@
 use super::*;
 use crate::fence::Owner;
 use bronzeward_without::Without;
+use bronzeward_words::id::EpochId;
 use bronzeward_words::rules::Enforced;
 
 pub(crate) fn identity() -> MachineIdentity {

@@ -4,6 +4,7 @@ use crate::operation::attempt::Response;
 use crate::operation::attempt::tests::{answered, attempt};
 use crate::operation::classify;
 use crate::operation::classify::Classification;
+use crate::operation::preflight::Admission;
 use crate::plan::tests::{ARTIFACT, BEFORE, at, binding, epoch};
 use bronzeward_without::Without;
 use bronzeward_words::rules::Enforced;

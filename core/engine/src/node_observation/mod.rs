@@ -4,18 +4,17 @@
 //! anything is dialled, so that a read counts as of its beginning and an interrupted one can be
 //! seen.
 
+mod begin;
 mod completion;
+mod read;
 
 use std::sync::Arc;
 
 use bronzeward_core::fence::Fence;
 use bronzeward_core::machine::Endpoint;
-use bronzeward_core::node_observation::{
-    AccessVersion, Observation, Read, Started, Unread, Values,
-};
+use bronzeward_core::node_observation::{Observation, Started, Values};
 use bronzeward_core::principal::{By, Controller};
 use bronzeward_core::time::DbTime;
-use bronzeward_core::timeline::Data;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Purpose;
 use bronzeward_words::id::{ClusterId, MachineId, ObservationId, OperationId, PlanId};
@@ -24,13 +23,10 @@ pub(crate) use completion::record_completion;
 pub use completion::unread;
 
 use crate::drift;
-use crate::machine::name::take_hostname;
 use crate::ports::Alert;
-use crate::ports::node::{Asked, NodeObservation, NodeReader, ReadLimits};
-use crate::ports::provider::ExecutorSecrets;
-use crate::ports::store::{AssignmentOf, LockMode, StoreTx};
+use crate::ports::node::{Asked, NodeReader, ReadLimits};
+use crate::ports::store::{LockMode, StoreTx};
 use crate::rows::{MachineRow, OperationRow};
-use crate::talos_access;
 pub use crate::talos_access::Accessed;
 use crate::timeline::Log;
 use crate::tx::{Abort, Failure, Kind, OpenTx, transact};
@@ -218,149 +214,6 @@ impl<W: World> Observer<W> {
         })
         .await?;
         Ok(committed.into_inner())
-    }
-
-    /// Records that a read begins. The *started* entry's revision is the read's basis.
-    pub async fn begin(&self, wanted: &Wanted) -> Result<(Started, ClusterId), Failure<Refusal>> {
-        let (started, begun) = self.begun(wanted).await?;
-        Ok((started, begun.cluster))
-    }
-
-    async fn begun(&self, wanted: &Wanted) -> Result<(Started, Begun), Failure<Refusal>> {
-        let committed = transact(self.db.store(), Kind::Job, async |tx| {
-            let (open, machine, at) = self.admitted(tx, &Admitting::wanted(wanted)).await?;
-            self.record_start(open, wanted, &machine, at).await
-        })
-        .await?;
-        Ok(committed.into_inner())
-    }
-
-    async fn record_start<T: StoreTx>(
-        &self,
-        mut open: OpenTx<T>,
-        wanted: &Wanted,
-        machine: &MachineRow,
-        at: DbTime,
-    ) -> Result<crate::tx::Ended<T, (Started, Begun)>, Abort<Refusal>> {
-        let endpoint = wanted.route.unwrap_or(machine.endpoint);
-        let controller = self.controller(wanted.fence.as_ref());
-        let data = Data::ObservationStarted {
-            observation: wanted.id,
-            purpose: wanted.purpose,
-            endpoint,
-            plan: wanted.plan,
-            operation: wanted.operation,
-        };
-        let log = Log::new(open.rows(), machine.id, &controller, at);
-        let basis = log.about(wanted.plan).append(&data).await?;
-        let assignment = open.rows().read(AssignmentOf(machine.id)).await?;
-        let publication = wanted.purpose == Purpose::Publication;
-        let started = Started {
-            id: wanted.id,
-            machine: machine.id,
-            purpose: wanted.purpose,
-            basis,
-            started_at: at,
-            endpoint,
-            publication_generation: controller.generation.filter(|_| publication),
-            controller,
-            plan: wanted.plan,
-            operation: wanted.operation,
-            assignment,
-            baseline: machine.state.applied.map(|applied| applied.baseline),
-        };
-        open.rows().insert(&started).await?;
-        let begun = Begun {
-            cluster: machine.cluster,
-            asked: wanted.asked.with_hostname(machine.name.is_none()),
-        };
-        open.done((started, begun))
-    }
-
-    /// Reads the cluster's latest Talos access as the executor. A read that gives nothing
-    /// usable gives the values to record instead.
-    pub async fn access(&self, cluster: ClusterId) -> Result<Accessed, Box<Values>> {
-        let none = || Box::new(Values::none(Unread::TalosAccessUnavailable));
-        let read = match self.executor.read_talos_access(cluster).await {
-            Ok(read) => read,
-            Err(failure) => {
-                tracing::warn!(
-                    event = "talos-access-unread",
-                    %cluster,
-                    code = failure.code(),
-                    "a cluster's Talos access could not be read"
-                );
-                return Err(none());
-            }
-        };
-        let version = AccessVersion {
-            path: read.version.path,
-            version: i64::try_from(read.version.version).map_err(|_| none())?,
-            created: read.version.created,
-        };
-        let mut access_expires = None;
-        let usable = match self.reader.access(read.talosconfig.expose().as_bytes()) {
-            Ok(access) => {
-                access_expires = access.expires();
-                let lasts = talos_access::check(&self.db, cluster, &access).await;
-                lasts.map(|()| access)
-            }
-            Err(unusable) => Err(unusable),
-        };
-        match usable {
-            Ok(access) => Ok(Accessed {
-                cluster,
-                access: talos_access::of_cluster(&self.db, cluster, access).await,
-                version,
-            }),
-            // The version was read and is recorded; what it holds opens no node.
-            Err(unusable) => {
-                tracing::warn!(
-                    event = "talos-access-unusable",
-                    %cluster,
-                    member = unusable.member,
-                    rule = unusable.rule,
-                    "a cluster's Talos access is no usable talosconfig"
-                );
-                Err(Box::new(Values {
-                    access: Read::Value(version),
-                    access_expires,
-                    ..Values::none(Unread::TalosAccessUnavailable)
-                }))
-            }
-        }
-    }
-
-    /// The access and the node's values; where the access gives none, what is recorded instead.
-    async fn reading(&self, started: &Started, begun: Begun) -> (Values, Option<Accessed>) {
-        match self.access(begun.cluster).await {
-            Ok(accessed) => {
-                let values = self.read(started, &accessed, begun.asked).await;
-                (values, Some(accessed))
-            }
-            Err(values) => (*values, None),
-        }
-    }
-
-    pub async fn read(&self, started: &Started, accessed: &Accessed, asked: Asked) -> Values {
-        let seen = self.dial(started, accessed, asked).await;
-        accessed.beside(seen)
-    }
-
-    /// Dials the endpoint the beginning recorded, over one connection.
-    async fn dial(&self, started: &Started, accessed: &Accessed, asked: Asked) -> NodeObservation {
-        let (access, limits) = (&accessed.access, self.limits);
-        let reading = self.reader.observe(access, started.endpoint, asked, limits);
-        let mut seen = reading.await;
-        if let Some(renderer) = self.renderer.as_deref() {
-            Box::pin(drift::difference::note(
-                &self.db, renderer, started, &mut seen,
-            ))
-            .await;
-        }
-        // It does something once for a machine, and every reading would have room for it.
-        Box::pin(take_hostname(&self.db, started.machine, &seen)).await;
-        seen
     }
 
     /// Records what was read, beside its entry.

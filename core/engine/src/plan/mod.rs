@@ -8,6 +8,8 @@ pub mod approval;
 pub mod evidence;
 pub(crate) mod hold;
 mod mode;
+mod read;
+mod refusal;
 pub mod sides;
 mod upgraded;
 pub mod waiting;
@@ -20,16 +22,15 @@ use bronzeward_core::drift::OpenDrift;
 use bronzeward_core::head::AssignmentAt;
 use bronzeward_core::machine::MachineIdentity;
 use bronzeward_core::plan::{
-    AnyPlan, CreateFacts, CreateRefusal, NewPlan, PlanLimits, Requested, create, in_range,
+    AnyPlan, CreateFacts, NewPlan, PlanLimits, Requested, create, in_range,
 };
 use bronzeward_core::problem::{Member, Problem, ProblemCode};
 use bronzeward_core::recovery::scope::Scope;
 use bronzeward_core::release::Applied;
 use bronzeward_core::revision::TimelineRevision;
-use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::{ClusterId, ImportBaseRevisionId, MachineId, PlanId, ReleaseId};
+use bronzeward_words::id::{ImportBaseRevisionId, MachineId, PlanId, ReleaseId};
 use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{AppliedSource, PlanKind};
 
@@ -38,9 +39,8 @@ use crate::machine::sighting::installed_again;
 use crate::operation::adoption::applied_base;
 use crate::plan::evidence::Difference;
 use crate::ports::store::{
-    AssignmentOf, ControlPlaneReads, Decided, DriftOf, Insert, LockMode, Page, Paged, PlanFilter,
-    PlanReads, PlanRecord, PlanRow, PlannedMachine, PlannedRelease, Read, Snapshot, StoreError,
-    StoreReads,
+    AssignmentOf, ControlPlaneReads, Decided, DriftOf, Insert, LockMode, PlanReads, PlanRecord,
+    PlanRow, PlannedMachine, PlannedRelease, Read, Snapshot,
 };
 use crate::principal::actor::held_actor;
 use crate::recovery::look::Eyes;
@@ -50,6 +50,9 @@ use crate::tx::lock_by;
 use crate::world::World;
 use bronzeward_words::id::HeadId;
 use bronzeward_words::id::RevisionId;
+pub use read::{PlansAsked, plan, plans};
+pub(crate) use refusal::without_execution;
+use refusal::{duration, not_covered, refused};
 
 /// A plan as a request describes it. An adopt plan takes no deadlines.
 #[derive(Clone, Debug)]
@@ -374,132 +377,6 @@ pub(crate) fn assignment_at(
         _ => None,
     };
     Some((at, revision))
-}
-
-fn duration(refusal: bronzeward_core::plan::DurationRefusal) -> Problem {
-    Problem::invalid_request("A plan value is out of its range.")
-        .naming("member", refusal.member)
-        .naming("rule", refusal.rule)
-}
-
-fn not_covered(release: ReleaseId, machine: MachineId) -> Problem {
-    Problem::validation("not-covered")
-        .say("The release has no configuration for the machine. Import the machine (POST ")
-        .say("/api/v1/ingestions), publish that draft, and plan with the new release.")
-        .naming("release", release)
-        .naming("machine", machine)
-}
-
-/// 503 for what only the configuration's block `execution` says.
-pub(crate) fn without_execution() -> Problem {
-    Problem::dependency_unavailable("The configuration of this process has no block `execution`, ")
-        .say("whose lengths of time this needs. Ask a process that has one.")
-}
-
-fn refused(refusal: &CreateRefusal) -> Problem {
-    match refusal {
-        CreateRefusal::Unaccounted(scope) => Problem::recovery_mode_active(scope.machine),
-        CreateRefusal::Retired => Problem::conflict("The machine is decommissioned."),
-        CreateRefusal::NotCovered { release, machine } => not_covered(*release, *machine),
-        CreateRefusal::NoMaximum => without_execution(),
-        CreateRefusal::Duration(refusal) => duration(*refusal),
-        CreateRefusal::NotDesired { desired } => {
-            let problem = Problem::conflict("The release is not the machine's Desired.")
-                .say(" A later release covers the machine: plan with that one.");
-            match desired {
-                Some(desired) => problem.naming("desiredRelease", desired),
-                None => problem.with("desiredRelease", Member::Null),
-            }
-        }
-        CreateRefusal::NoApplied => Problem::conflict(
-            "The machine has no Applied to compare with; adopt it first.",
-        )
-        .say(" Create a plan of the operation `adopt` for this release and have it approved."),
-        CreateRefusal::InstalledAgain => {
-            Problem::conflict("The machine was installed again since its Applied; adopt it first.")
-        }
-        CreateRefusal::NothingToAdopt => {
-            Problem::conflict("The machine's configuration is known and has not drifted.")
-        }
-        CreateRefusal::AssignmentMoved => Problem::conflict(
-            "The machine's assignment moved past the revision the release was compiled from.",
-        )
-        .say(" Publish a draft of the cluster, and plan with its release."),
-    }
-}
-
-impl PlanRow {
-    /// The plan as it reads at `now`.
-    #[must_use]
-    pub fn read_at(mut self, now: DbTime) -> Self {
-        self.plan = self.plan.read_at(now, self.approver_revoked_at).plan;
-        self
-    }
-}
-
-/// Which plans a list asks for.
-#[derive(Clone, Debug, Default)]
-pub struct PlansAsked {
-    pub machine: Option<MachineId>,
-    pub cluster: Option<ClusterId>,
-    pub release: Option<ReleaseId>,
-    /// A state's name, as a plan reads.
-    pub state: Option<String>,
-}
-
-/// The stored states that may read as `state`.
-fn stored(state: &str) -> Vec<&'static str> {
-    match state {
-        "proposed" => vec!["proposed"],
-        "approved" => vec!["approved"],
-        "committed" => vec!["committed"],
-        "cancelled" => vec!["cancelled"],
-        "revoked" => vec!["revoked", "approved"],
-        "expired" => vec!["expired", "proposed", "approved"],
-        _ => Vec::new(),
-    }
-}
-
-/// A page of plans as they read now; every item matches what was asked.
-pub async fn plans<S: StoreReads>(
-    snapshot: &mut S,
-    asked: &PlansAsked,
-    page: &Page<PlanId>,
-) -> Result<Paged<PlanRow>, StoreError> {
-    let now = snapshot.clock().await?;
-    let filter = PlanFilter {
-        machine: asked.machine,
-        cluster: asked.cluster,
-        release: asked.release,
-        states: asked.state.as_deref().map(stored).unwrap_or_default(),
-    };
-    let mut next = Page {
-        limit: page.limit.saturating_add(1),
-        ..page.clone()
-    };
-    let mut items = Vec::new();
-    loop {
-        let Paged { items: rows, more } = snapshot.list(&filter, &next).await?;
-        let last = rows.last().map(|row| row.plan.binding().id);
-        let read = rows.into_iter().map(|row| row.read_at(now));
-        items.extend(read.filter(|row| {
-            let state = row.plan.state_name();
-            asked.state.as_deref().is_none_or(|asked| asked == state)
-        }));
-        if items.len() > usize::from(page.limit) || !more {
-            return Ok(Paged::from_overfetched(items, page.limit));
-        }
-        next.after = last;
-    }
-}
-
-/// One plan as it reads now.
-pub async fn plan<S: StoreReads>(
-    snapshot: &mut S,
-    id: PlanId,
-) -> Result<Option<PlanRow>, StoreError> {
-    let now = snapshot.clock().await?;
-    Ok(snapshot.read(id).await?.map(|row| row.read_at(now)))
 }
 
 /// Every principal an approval's mark looks at.

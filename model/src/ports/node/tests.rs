@@ -2,9 +2,16 @@ use bronzeward_core::machine::{SmbiosUuid, TalosClusterId, TalosNodeId};
 use bronzeward_core::node_observation::NodeIdentity;
 
 use super::super::testing::{PROCESS, kill_at, now, run, sim};
+use super::writer::{Request, answered, send, transport};
 use super::*;
+use crate::change::Outside;
 use crate::faults::Faults;
 use crate::journal::Event;
+use bronzeward_core::operation::attempt::ResponseClass;
+use bronzeward_core::plan::delivery::Mode;
+use bronzeward_engine::ports::node::ApplyAnswer;
+use bronzeward_words::id::AttemptId;
+use std::sync::{Arc, OnceLock};
 
 const TEXT: &str = "{\"machine\":{\"type\":\"worker\"}}\n";
 const NEXT: &str = "{\"machine\":{\"type\":\"worker\",\"debug\":true}}\n";

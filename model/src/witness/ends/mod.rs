@@ -1,6 +1,7 @@
 //! How an operation ends, and who may take it over: an attempt that was
 //! recorded, its answer, and what is read afterwards, each with what must not end it.
 
+mod answers;
 mod takeover;
 
 use std::sync::Arc;
@@ -20,6 +21,7 @@ use super::{Witness, rows};
 use crate::ports::node;
 use crate::seed::End;
 use crate::server::{LEASE, Server};
+use answers::{answered_again, answered_to_another, of_another_start, unanswered};
 use takeover::{ended, live, unseen};
 
 /// One attempt that was recorded.
@@ -298,47 +300,6 @@ fn frozen_before_it_sent(stage: &mut Stage) -> Step {
         hand.freeze(machine).await
     })?;
     stage.judge_operation(&desk, &owned).map(drop)
-}
-
-/// The answer comes to a process whose row shows another start of its instance.
-fn answered_to_another(stage: &mut Stage) -> Step {
-    let sent = sent(stage)?;
-    of_another_start(stage, &sent)?;
-    answer(stage, &sent, ResponseClass::Answered)
-}
-
-/// The row of an operation shows another start of its instance.
-fn of_another_start(stage: &mut Stage, sent: &Sent) -> Step {
-    let other = sent.desk.db.process().owner;
-    stage.alter(
-        |tables| &mut tables.execution.operations,
-        sent.owned.operation,
-        |operation| {
-            if let Some(fence) = &mut operation.row.fence {
-                fence.owner = other;
-            }
-        },
-    )
-}
-
-/// An operation whose row says that it still waits for an answer which is recorded.
-fn answered_again(stage: &mut Stage) -> Step {
-    let sent = sent(stage)?;
-    answer(stage, &sent, ResponseClass::Answered)?;
-    stage.alter(
-        |tables| &mut tables.execution.operations,
-        sent.owned.operation,
-        |operation| operation.row.state = "sending".to_owned(),
-    )?;
-    answer(stage, &sent, ResponseClass::Answered)
-}
-
-/// Nothing is known of the request, and the node shows what it was before.
-fn unanswered(stage: &mut Stage) -> Step {
-    let mut sent = sent(stage)?;
-    taken_over(stage, &mut sent)?;
-    observe(stage, &sent, Purpose::Recovery)?;
-    judge(stage, &sent)
 }
 
 /// An operation that never sent anything, in the hands of another owner.

@@ -3,26 +3,28 @@
 //! Made outside the plan's transaction, because reading configurations is the renderer's; the
 //! transaction then checks that Applied is still what the diff starts from.
 
+mod members;
+
 use std::collections::BTreeMap;
 
-use bronzeward_core::problem::{Member, Problem};
+use bronzeward_core::problem::Problem;
 use bronzeward_machineconfig::changes::effect;
 use bronzeward_machineconfig::changes::effect::{Around, Effect};
 use bronzeward_machineconfig::changes::empty::EmptyMembers;
 use bronzeward_machineconfig::changes::reason::{Reason, TextId, reason};
 use bronzeward_machineconfig::changes::values::{Equal, as_shown};
-use bronzeward_machineconfig::changes::{Change, Leaf, compare};
+use bronzeward_machineconfig::changes::{Change, compare};
 use bronzeward_machineconfig::redact::paired;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_machineconfig::text::document::anchors::Anchors;
 use bronzeward_machineconfig::text::document::{Content, Node, Stream, lookup, walk};
 use bronzeward_words::EmbeddedFormat;
-use bronzeward_words::id::{ImportBaseRevisionId, ReleaseId};
+use bronzeward_words::id::ReleaseId;
 use bronzeward_words::rules::Rules;
 
 use crate::plan::sides::{Before, Sides, SourceText};
 use crate::ports::renderer::{RenderError, Renderer};
-use crate::ports::store::{PlannedMachine, PlannedRelease};
+pub use members::{of_adoption, of_application};
 
 /// Why there is no evidence to show now; a retry may find it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -266,185 +268,4 @@ pub fn refused(difference: &Difference) -> Option<Problem> {
     let path = refused.next()?.change.shown();
     let problem = Problem::validation("refused-change").say("Talos takes this change in no mode.");
     Some(problem.naming("path", path.as_str()))
-}
-
-/// The evidence of an apply-config plan. `unseen`: the machine shows a configuration that
-/// nobody looked at, and the plan overwrites it.
-pub fn of_application(
-    release: &PlannedRelease,
-    machine: &PlannedMachine,
-    difference: &Difference,
-    unseen: bool,
-) -> Member {
-    let mut members = compared_members(difference);
-    members.push(("unseenOverwrite", Member::Bool(unseen)));
-    let suggested = super::mode::suggested(difference);
-    members.extend(suggested.map(|mode| ("suggestedMode", Member::text(mode))));
-    with_validation(members, release, machine)
-}
-
-/// The evidence of an adopt plan: what it takes as Applied, and what the release would still
-/// change on the machine. None: the process has no renderer to compare with.
-pub fn of_adoption(
-    import_base: ImportBaseRevisionId,
-    release: &PlannedRelease,
-    machine: &PlannedMachine,
-    difference: Option<&Difference>,
-) -> Member {
-    let pending = machine.facts.artifact_digest != machine.facts.import_base_digest;
-    let baseline = Member::object([
-        ("importBaseRevision", Member::text(import_base)),
-        ("pendingConvergence", Member::Bool(pending)),
-    ]);
-    let mut members = difference.map(compared_members).unwrap_or_default();
-    // An adoption writes nothing: where nothing is left to change, there is no diff.
-    if difference.is_some_and(changes_nothing) {
-        members.retain(|(name, _)| *name != "diff");
-    }
-    members.push(("baseline", baseline));
-    with_validation(members, release, machine)
-}
-
-fn changes_nothing(difference: &Difference) -> bool {
-    let shown = difference.shown.as_ref();
-    shown.is_some_and(|shown| shown.unified.is_empty())
-}
-
-type Members = Vec<(&'static str, Member)>;
-
-fn object(members: Members) -> Member {
-    let members = members.into_iter();
-    Member::Object(
-        members
-            .map(|(name, member)| (name.to_owned(), member))
-            .collect(),
-    )
-}
-
-fn compared_members(difference: &Difference) -> Members {
-    let from = difference.from.map_or(Member::Null, Member::text);
-    let mut diff = vec![("from", from), ("to", Member::text(difference.to))];
-    if difference.rewritten {
-        diff.push(("rewritten", Member::Bool(true)));
-    }
-    let Some(shown) = &difference.shown else {
-        diff.push(("withheld", Member::Bool(true)));
-        return vec![("diff", object(diff))];
-    };
-    diff.push(("unified", Member::Text(shown.unified.clone())));
-    let changes = shown.changes.iter().map(told).collect();
-    let mut members = vec![("diff", object(diff)), ("changes", Member::List(changes))];
-    let paths = |effect| {
-        let own = shown
-            .changes
-            .iter()
-            .filter(move |told| told.effect == effect);
-        let paths = own.map(|told| Member::text(told.change.shown().as_str()));
-        paths.collect::<Vec<_>>()
-    };
-    let (first, later) = (paths(Effect::Reboot), paths(Effect::Later));
-    if !first.is_empty() || !later.is_empty() {
-        let reboot = vec![
-            ("required", Member::List(first)),
-            ("later", Member::List(later)),
-        ];
-        members.push(("reboot", object(reboot)));
-    }
-    members
-}
-
-fn told(told: &Told) -> Member {
-    let change = &told.change;
-    let text = |leaf: &Option<Leaf>| match leaf {
-        Some(leaf) => Member::Text(leaf.text.clone()),
-        None => Member::Null,
-    };
-    let withheld = |leaf: &Option<Leaf>| leaf.as_ref().is_some_and(|leaf| leaf.withheld);
-    let mut members = vec![
-        ("path", Member::text(change.shown().as_str())),
-        ("document", Member::text(&change.document)),
-        ("was", text(&change.was)),
-        ("now", text(&change.now)),
-        (
-            "source",
-            told.source.as_ref().map_or(Member::Null, source_of),
-        ),
-        ("effect", Member::text(told.effect.as_str())),
-    ];
-    if withheld(&change.was) {
-        members.push(("wasWithheld", Member::Bool(true)));
-    }
-    if withheld(&change.now) {
-        members.push(("nowWithheld", Member::Bool(true)));
-    }
-    if let Some(service) = told.effect.service() {
-        members.push(("service", Member::text(service)));
-    }
-    object(members)
-}
-
-fn source_of(reason: &Reason) -> Member {
-    let (kind, name, layer, revision) = match reason {
-        Reason::ImportBase(revision) => ("import-base", None, None, Some(revision.to_string())),
-        Reason::Fragment {
-            name,
-            layer,
-            revision,
-        } => (
-            "fragment",
-            Some(name),
-            Some(layer),
-            Some(revision.to_string()),
-        ),
-        Reason::Profile { name, revision } => {
-            ("profile", Some(name), None, Some(revision.to_string()))
-        }
-        Reason::Assignment(revision) => (
-            "assignment",
-            None,
-            None,
-            revision.map(|revision| revision.to_string()),
-        ),
-    };
-    object(vec![
-        ("kind", Member::text(kind)),
-        ("name", name.map_or(Member::Null, Member::text)),
-        (
-            "layer",
-            layer.map_or(Member::Null, |layer| Member::text(layer.as_str())),
-        ),
-        ("revision", revision.map_or(Member::Null, Member::text)),
-    ])
-}
-
-fn with_validation(
-    mut members: Members,
-    release: &PlannedRelease,
-    machine: &PlannedMachine,
-) -> Member {
-    let renderer = &release.renderer;
-    let validation = Member::object([
-        ("result", Member::text(&machine.validation)),
-        ("at", Member::text(machine.validated_at.to_rfc3339())),
-        ("contract", Member::text(renderer.contract)),
-        (
-            "kubernetesVersion",
-            Member::text(&renderer.kubernetes_version),
-        ),
-        (
-            "machineryVersion",
-            Member::text(&renderer.machinery_version),
-        ),
-        ("platformMode", Member::text(&machine.platform)),
-    ]);
-    let dry_run = Member::object([
-        ("available", Member::Bool(false)),
-        (
-            "reason",
-            Member::text("The API holds no Talos credential, so nothing is tried on a node."),
-        ),
-    ]);
-    members.push(("validation", validation));
-    members.push(("dryRun", dry_run));
-    object(members)
 }

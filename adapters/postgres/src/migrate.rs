@@ -103,6 +103,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0011_forwarding.sql"),
         published: None,
     },
+    Migration {
+        version: 12,
+        name: "failures_of_any_plan",
+        sql: include_str!("../../../migrations/0012_failures_of_any_plan.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

@@ -123,6 +123,7 @@ fn a_refused_attempt_leaves_a_committed_operation_unresolved_by_some_checks_only
         "plan-up-to-date",
         "node-as-expected",
         "gate-open",
+        "control-planes-healthy",
     ];
     for cause in PreflightCause::ALL {
         let committed = Committed::new(&admission(), common());

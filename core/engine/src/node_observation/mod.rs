@@ -24,7 +24,7 @@ pub use completion::unread;
 
 use crate::drift;
 use crate::ports::Alert;
-use crate::ports::node::{Asked, NodeReader, ReadLimits};
+use crate::ports::node::{Asked, ReadLimits};
 use crate::ports::store::{LockMode, StoreTx};
 use crate::rows::{MachineRow, OperationRow};
 pub use crate::talos_access::Accessed;

@@ -3,7 +3,7 @@
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ClusterId, MachineId, PlanId, ReleaseId};
 
-use crate::ports::store::{Page, Paged, PlanFilter, PlanRow, Read, StoreError, StoreReads};
+use crate::ports::store::{Page, Paged, PlanFilter, PlanRow, StoreError, StoreReads};
 
 impl PlanRow {
     /// The plan as it reads at `now`.

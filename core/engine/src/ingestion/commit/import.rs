@@ -14,7 +14,7 @@ use crate::ingestion::ownership::{event, owned, running, writable};
 use crate::ports::store::{
     Authorship, ClaimChange, DraftChange, EntryKind, EntryOfDraft, Insert, InsertWith, JobEnd,
     LockMode, NewImportBase, NewReferences, OperationChange, OperationOf, Read, RequestReads, Save,
-    Select, Set, Store, TimelineWrites, Written,
+    Select, Set, TimelineWrites, Written,
 };
 use crate::tx::level::Start;
 use crate::tx::{Abort, Failure, Kind, Tx, transact};

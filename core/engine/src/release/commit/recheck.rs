@@ -11,9 +11,7 @@ use bronzeward_words::id::{HeadId, ImportBaseRevisionId, MachineId, OperationId}
 use bronzeward_words::rules::{Rule, Rules};
 
 use super::{Commit, Refused, Under};
-use crate::ports::store::{
-    Find, LastEndpointChange, LockMode, ObservedAfter, Read, Store, StoreTx,
-};
+use crate::ports::store::{LastEndpointChange, LockMode, ObservedAfter, StoreTx};
 use crate::release::readings::Reading;
 use crate::release::{identity, refusal};
 use crate::rows::{DraftStateRow, MachineRow};

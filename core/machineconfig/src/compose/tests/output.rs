@@ -6,7 +6,6 @@ use bronzeward_without::Without;
 use bronzeward_words::rules::{Enforced, Rule};
 
 use super::{Bench, string};
-use crate::compose::*;
 use crate::renderer::toy::{nest, reference};
 use crate::secret::{Scalar, Value, base64};
 use crate::text::document::walk::tests::{map, text};

@@ -100,7 +100,7 @@ pub struct Process {
 /// }
 /// ```
 ///
-/// ```compile_fail,E0308
+/// ```compile_fail,E0271
 /// use std::sync::Arc;
 /// use bronzeward_engine::world::{Db, Process, World};
 ///

@@ -7,6 +7,7 @@ package main
 
 import (
 	"os"
+	"runtime/debug"
 
 	"bronzeward/renderer-worker/internal/serve"
 )
@@ -15,6 +16,10 @@ import (
 const socketDescriptor = 3
 
 func main() {
+	// Little outlives a request, so by default the collector runs several times in each. The
+	// GOMEMLIMIT that the server sets still bounds the heap.
+	debug.SetGCPercent(800)
+
 	socket := os.NewFile(socketDescriptor, "socket")
 	if socket == nil {
 		os.Exit(serve.ExitNoSocket)

@@ -1,0 +1,1 @@
+//! `bronzectl`: the command line, a client of the public API.

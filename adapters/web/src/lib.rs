@@ -1,0 +1,1 @@
+//! The pages, rendered from what the public API answers to the token of who asks.

@@ -7,6 +7,7 @@ mod answer;
 mod brings;
 mod call;
 mod error;
+pub mod wording;
 mod write;
 
 use std::fmt;

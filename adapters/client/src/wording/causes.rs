@@ -1,0 +1,75 @@
+//! Why a plan was not carried out, and why a machine was not read.
+
+use bronzeward_words::PreflightCause as Cause;
+
+pub const fn cause(cause: Cause) -> &'static str {
+    match cause {
+        Cause::CarriedOutAlready => "the plan was started already",
+        Cause::PlanInAnotherState => "the plan is not approved, or was started already",
+        Cause::PlanExpired => "the plan has expired",
+        Cause::PlanCancelled => "the plan was cancelled",
+        Cause::ApprovalRevoked => "the approval was revoked",
+        Cause::ApproverRevoked => "the approver's identity was revoked",
+        Cause::ApprovalOfAnotherEpoch => "the approval is from before a restore",
+        Cause::AssignmentChanged => "the machine uses other fragments by now",
+        Cause::AppliedChanged => "something else was applied since the plan was made",
+        Cause::InstalledAgain => "the machine was installed again",
+        Cause::DesiredChanged => "another release is wanted by now",
+        Cause::DriftChanged => "someone else has changed the machine again",
+        Cause::NodeNotRead => "the machine could not be read",
+        Cause::EvidenceOfAnother => "the reading was for another plan or server",
+        Cause::ReadingTooOld => "the last reading is too old",
+        Cause::ReadingBeforeApproval => "the last reading is from before the approval",
+        Cause::ArtifactNotOpened => "the approved configuration could not be decrypted",
+        Cause::ArtifactCheckTooOld => "the configuration was decrypted too long ago",
+        Cause::TalosAccessChanged => "the Talos access changed since the reading",
+        Cause::AnotherEndpoint => "the machine was read at another address",
+        Cause::AnotherMachine => "another machine answers at the address",
+        Cause::AnotherTalosMinor => "the machine runs another minor version of Talos",
+        Cause::ReadingOfAnotherAssignment => "the machine used other fragments when it was read",
+        Cause::AnotherConfiguration => "the machine holds an unexpected configuration",
+        Cause::ArtifactAlreadyThere => "someone else has sent this configuration already",
+        Cause::LaterReadingDiffers => "a later reading shows something else",
+        Cause::TryNotProven => "the machine has not proved healthy during the trial",
+        Cause::MachineBusy => "another change holds the machine",
+        Cause::ClusterBusy => "another machine of the cluster is being changed",
+        Cause::EarlierFailure => "the same release failed on a machine",
+        Cause::ControlPlanesFirst => "control planes go first",
+        Cause::MachineFrozen => "changes to the machine are frozen",
+        Cause::DriftOpen => "someone else changed the machine",
+        Cause::DriftEnded => "there is nothing to put back any more",
+        Cause::MachineNotReleased => "the machine is not released since the restore",
+        Cause::MachineDecommissioned => "the machine is decommissioned",
+        Cause::StateSendsNothing => "the operation has nothing to send now",
+        Cause::NotSafeToRetry => "sending again is not known to be safe",
+        Cause::AnotherOwner => "another server has the operation",
+        Cause::TakenOver => "the operation was taken over",
+        Cause::OwnedInAnotherEpoch => "the operation began before a restore",
+        Cause::RecordedSince => "something new was recorded meanwhile",
+        Cause::NoAttemptLeft => "the plan allows no further request",
+        Cause::EpochSuperseded => "the server was started before a restore",
+        Cause::ControlPlaneNotRead => "a control plane or its etcd has not answered lately",
+        Cause::ControlPlaneNotReady => "a control plane is not ready",
+        Cause::EtcdMembersDiffer => "the control planes list different members of etcd",
+        Cause::EtcdMemberCount => "etcd's members are not the recorded control planes",
+        Cause::EtcdLearner => "a member of etcd does not vote yet",
+        Cause::EtcdAlarm => "etcd has raised an alarm",
+        Cause::EtcdTwoMembers => "etcd has two members and stops without either",
+    }
+}
+
+/// For the `code` of something that a reading lacks.
+pub fn unread(code: &str) -> &str {
+    match code {
+        "not-asked" => "it was not asked for",
+        "talos-access-unavailable" => "no answer, or no usable Talos access",
+        "endpoint-unreachable" => "no Talos endpoint of the cluster answered",
+        "machine-unreachable" => "the machine did not answer its control plane",
+        "not-of-cluster" => "its certificate is not from this cluster",
+        "refused" => "the machine refused",
+        "malformed" => "its answer was not understood",
+        "absent" => "the machine has none",
+        "interrupted" => "the reading was interrupted",
+        newer => newer,
+    }
+}

@@ -1,0 +1,177 @@
+//! What happened, in a line each: entries of a timeline, events of an operation, and acts.
+
+use bronzeward_api::bodies::timeline::{Event, TimelineEntry};
+use bronzeward_words::{EventKind, JobEventKind, OperationState, Purpose, TimelineKind as Kind};
+use serde::Deserialize;
+use serde_json::{Map, Value};
+
+use super::problems::told;
+use super::{operation_state, purpose, recovery_state, unread};
+
+pub fn entry(entry: &TimelineEntry) -> String {
+    line(entry.kind, &entry.data)
+}
+
+pub fn event(event: &Event) -> String {
+    match event.kind {
+        EventKind::Job(kind) => job(kind).to_owned(),
+        EventKind::Entry(kind) => line(kind, &event.data),
+    }
+}
+
+/// For the `class` of what a machine answered to a request.
+pub fn response(class: &str) -> &'static str {
+    match class {
+        "accepted" => "the machine took the configuration",
+        "refused-validation" => "the machine refused the configuration as not valid",
+        "refused-immediate" => "the machine refused to take it without a reboot",
+        "transport" => "no answer: nobody knows whether it landed",
+        _ => "the machine answered with an error that leaves the outcome open",
+    }
+}
+
+fn line(kind: Kind, data: &Map<String, Value>) -> String {
+    let data = Value::Object(data.clone());
+    let reason = data["reason"]
+        .as_str()
+        .or(data["requested"]["reason"].as_str());
+    match reason {
+        Some(reason) => format!("{}: {reason}", happened(kind, &data)),
+        None => happened(kind, &data),
+    }
+}
+
+fn happened(kind: Kind, data: &Value) -> String {
+    let of = |member: &str| told(&data[member]);
+    let state = |member| OperationState::parse(&of(member)).map_or("goes on", operation_state);
+    let fixed = match kind {
+        Kind::Plan if of("operation") == "adopt" => "planned to accept what it has",
+        Kind::Plan => "change planned",
+        Kind::Approval if of("selfApproval").is_empty() => "plan approved",
+        Kind::Approval => "plan approved, as own work",
+        Kind::ApprovalRevocation => "approval revoked",
+        Kind::IdentityRevocation => "the approver's identity was revoked",
+        Kind::Cancellation => "plan cancelled",
+        Kind::ObservationStarted => "reading began",
+        Kind::Observation => return reading(data),
+        Kind::UseTimeCheck => match of("artifact").as_str() {
+            "matches" => "the configuration to send is the approved one",
+            "differs" => "the stored configuration is not the approved one",
+            _ => "the approved configuration was not decrypted",
+        },
+        Kind::Commitment => "approved plan started",
+        Kind::Refusal if of("failed").is_empty() => "not carried out",
+        Kind::Refusal => return format!("not carried out: {}", of("failed")),
+        Kind::Attempt => return format!("configuration sent, request {}", of("number")),
+        Kind::Response => response(&of("class")),
+        Kind::OwnershipTransition => "operation taken over",
+        Kind::Accounting => "settled: no earlier request can land any more",
+        Kind::Classification if of("outcome") == "safe-to-retry" => "judged: safe to send again",
+        Kind::Classification => return format!("judged: {}", state("outcome")),
+        Kind::OperationState => state("to"),
+        Kind::AppliedChange => "release recorded as applied",
+        Kind::DriftOpened | Kind::DriftExtended if !data["lateLanding"].is_null() => {
+            "changed, perhaps by an earlier request that landed late"
+        }
+        Kind::DriftOpened => "changed by someone else",
+        Kind::DriftExtended => "changed by someone else again",
+        Kind::DriftClosed => match of("resolution").as_str() {
+            "adopted" => "someone else's change was accepted",
+            "reverted" => "the configuration was put back",
+            _ => "holds what was applied again",
+        },
+        Kind::Freeze => "changes frozen",
+        Kind::Unfreeze => "unfrozen",
+        Kind::AdoptionRecord => "accepted what it has; nothing was sent",
+        Kind::EndpointChange => return format!("moved from {} to {}", of("from"), of("to")),
+        Kind::NameChange => return format!("named {}", of("to")),
+        Kind::RecoveryEntry => "recovery began after a restore",
+        Kind::ScopeState => {
+            let to = Deserialize::deserialize(&data["to"]).map_or("goes on", recovery_state);
+            return match of("missing").as_str() {
+                "" => format!("recovery: {to}"),
+                missing => format!("recovery: {to} ({missing})"),
+            };
+        }
+        Kind::ScopeRelease => "released from recovery",
+        Kind::Continuation => "the rest of the release goes on",
+        Kind::Decommission => "decommissioned",
+    };
+    fixed.to_owned()
+}
+
+fn reading(data: &Value) -> String {
+    let lacking = data["unread"].as_array().into_iter().flatten();
+    let mut codes = lacking.filter_map(|one| one["code"].as_str());
+    let why = Purpose::deserialize(&data["purpose"]).map_or("again", purpose);
+    match codes.find(|code| !["not-asked", "absent"].contains(code)) {
+        Some(code) => format!("reading failed: {}", unread(code)),
+        None => format!("read {why}"),
+    }
+}
+
+const fn job(kind: JobEventKind) -> &'static str {
+    match kind {
+        JobEventKind::Queued => "queued",
+        JobEventKind::Claimed => "a server took it up",
+        JobEventKind::Started => "started",
+        JobEventKind::TalosAccess => "Talos access read",
+        JobEventKind::Staged => "secrets moved out",
+        JobEventKind::TakenOver => "taken over",
+        JobEventKind::ResumeFailed => "could not go on",
+        JobEventKind::Paused => "waits for review",
+        JobEventKind::Marked => "a further secret moved out",
+        JobEventKind::MarkRefused => "a further secret was refused",
+        JobEventKind::Continued => "goes on after review",
+        JobEventKind::Succeeded => "done",
+        JobEventKind::Failed => "failed",
+    }
+}
+
+/// What somebody did, to stand behind their name.
+pub fn act(action: &str) -> String {
+    let did = match action {
+        "cluster-created" => "recorded a cluster",
+        "talos-cluster-replaced" => "changed a cluster's Talos identity",
+        "talos-endpoints-replaced" => "changed a cluster's Talos endpoints",
+        "contract-raised" => "raised a cluster's Talos version",
+        "machine-created" => "recorded a machine",
+        "endpoint-changed" => "changed a machine's address",
+        "machine-renamed" => "renamed a machine",
+        "machine-decommissioned" => "decommissioned a machine",
+        "draft-created" => "began a draft",
+        "draft-updated" => "changed a draft",
+        "draft-discarded" => "discarded a draft",
+        "draft-update-refused" => "had a change of a draft refused",
+        "preview-requested" => "asked for a preview of a draft",
+        "publication-requested" => "asked to publish a draft",
+        "ingestion-started" => "started an import",
+        "ingestion-marked" => "named a secret in an import",
+        "ingestion-continued" => "let an import go on",
+        "ingestion-taken-over" => "took an import over",
+        "ingestion-abandoned" => "abandoned an import",
+        "plan-created" => "made a plan",
+        "plan-approved" => "approved a plan",
+        "plan-cancelled" => "cancelled a plan",
+        "release-continued" => "let a release go on after a failure",
+        "approval-revoked" => "revoked an approval",
+        "identity-revoked" => "revoked an identity",
+        "machine-frozen" => "froze changes to a machine",
+        "machine-unfrozen" => "unfroze a machine",
+        "work-announced" => "announced work with another tool",
+        "recovery-entered" => "began recovery",
+        "recovery-exited" => "ended recovery",
+        "scopes-accounted" => "settled machines after a restore",
+        "scope-marked" => "checked a machine after a restore",
+        "scope-released" => "released a machine after a restore",
+        "attempt-accounted" => "settled a lost request",
+        "operation-taken-over" => "took an operation over",
+        "operation-resolved" => "closed an operation",
+        "token-issued" => "issued an automation token",
+        "token-rotated" => "rotated an automation token",
+        "token-revoked" => "revoked an automation token",
+        "service-identity-created" => "created an identity for automation",
+        newer => newer,
+    };
+    did.to_owned()
+}

@@ -49,13 +49,15 @@ impl<R: Rules> Fetcher<R> {
                 .timeout(DEADLINE)
                 .user_agent("bronzeward")
         };
-        let plain = if rules.enforced(Rule::PlainHttpDirect) {
+        let mut plain = if rules.enforced(Rule::PlainHttpDirect) {
             builder().no_proxy()
         } else {
             builder()
         };
-        let mut tls = builder();
+        let mut tls = builder().https_only(true);
         for authority in authorities(settings)? {
+            // A discovery document over plain http may name addresses with TLS.
+            plain = plain.add_root_certificate(authority.clone());
             tls = tls.add_root_certificate(authority);
         }
         Ok(Self {
@@ -92,15 +94,18 @@ impl<R: Rules> Fetcher<R> {
         }
     }
 
+    pub(crate) fn client(&self, address: &str) -> &Client {
+        match Url::parse(address).is_ok_and(|url| url.scheme() == "http") {
+            true => &self.plain,
+            false => &self.tls,
+        }
+    }
+
     /// The JSON at an address, redirects followed within the rule.
     pub(crate) async fn json(&self, address: &str) -> Result<Value, Outage> {
         let mut url = self.admit(address)?;
         for _ in 0..=MAX_REDIRECTS {
-            let client = if url.scheme() == "https" {
-                &self.tls
-            } else {
-                &self.plain
-            };
+            let client = self.client(url.as_str());
             let answer = client.get(url.clone()).send().await.map_err(outage)?;
             let status = answer.status();
             if status.is_success() {

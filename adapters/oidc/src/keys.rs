@@ -183,7 +183,7 @@ pub(crate) async fn fetch<R: Rules>(
     KeySet::read(&set)
 }
 
-fn discovery_address(settings: &Settings) -> String {
+pub(crate) fn discovery_address(settings: &Settings) -> String {
     if let Some(address) = &settings.discovery_url {
         return address.clone();
     }

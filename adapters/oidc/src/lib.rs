@@ -111,6 +111,22 @@ impl<R: Rules> Provider<R> {
         keys::fetch(&self.fetcher, &self.settings).await.map(drop)
     }
 
+    /// The address of the discovery document, and a client that trusts the provider's authorities
+    /// and follows no redirect. Where that address has TLS, the client refuses any without.
+    pub fn for_signing_in(&self) -> (String, reqwest::Client) {
+        let address = keys::discovery_address(&self.settings);
+        let client = self.fetcher.client(&address).clone();
+        (address, client)
+    }
+
+    /// Whether the discovery document names an address under `member` that may be reached.
+    pub async fn offers(&self, member: &str) -> Result<bool, Outage> {
+        let address = keys::discovery_address(&self.settings);
+        let discovery = self.fetcher.json(&address).await?;
+        let named = discovery[member].as_str();
+        Ok(named.is_some_and(|address| self.fetcher.admit(address).is_ok()))
+    }
+
     async fn verified(&self, token: &jwt::Token<'_>, now: DbTime) -> Result<TokenClaims, Refusal> {
         let asymmetric = token.algorithm().is_some();
         if !self.rules.holds(Rule::JwtAlgorithm, asymmetric) {

@@ -14,6 +14,7 @@
 //! * Tokens expire, and a restore brings revoked ones back. Both are the operator's to see to.
 
 mod answer;
+mod checkup;
 mod compiler;
 mod executor;
 mod http;
@@ -29,6 +30,7 @@ mod token;
 mod transit;
 mod transport;
 
+pub use checkup::Grant;
 pub use compiler::Compiler;
 pub use executor::Executor;
 pub use ingestion::{Ingestion, IngestionKeys};

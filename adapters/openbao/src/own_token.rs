@@ -8,7 +8,7 @@ use crate::settings::Endpoint;
 use crate::transport::Transport;
 
 #[derive(Clone)]
-pub struct OwnToken(Transport);
+pub struct OwnToken(pub(crate) Transport);
 
 #[derive(Deserialize)]
 struct Answer {

@@ -25,6 +25,18 @@ pub struct Session {
     driver: AbortHandle,
     answer: Duration,
     limits: Limits,
+    pub protection: Protection,
+}
+
+/// What keeps others from reading a connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Protection {
+    /// It stays on this machine.
+    Local,
+    Verified,
+    /// TLS with whoever answers.
+    Unverified,
+    None,
 }
 
 trait Socket: AsyncRead + AsyncWrite + Unpin + Send {}
@@ -122,6 +134,12 @@ impl Session {
         if settings.tls.mode.is_none() && !target.is_local() && mode != Mode::VerifyFull {
             settings.route.warn_once(secured.is_some());
         }
+        let protection = match (&secured, mode) {
+            _ if target.is_local() => Protection::Local,
+            (Some(_), Mode::VerifyCa | Mode::VerifyFull) => Protection::Verified,
+            (Some(_), _) => Protection::Unverified,
+            (None, _) => Protection::None,
+        };
         login.ssl_negotiation(SslNegotiation::Direct);
         login.ssl_mode(match secured {
             Some(_) => SslMode::Require,
@@ -159,6 +177,7 @@ impl Session {
             driver,
             answer: settings.answer,
             limits: settings.limits,
+            protection,
         })
     }
 

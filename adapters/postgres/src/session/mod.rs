@@ -17,7 +17,7 @@ use bronzeward_engine::ports::store::StoreError;
 use deadpool::managed::{self, Metrics, RecycleError, RecycleResult};
 
 pub use address::{AddressError, Password, Settings};
-pub use connect::Session;
+pub use connect::{Protection, Session};
 pub use error::ConnectError;
 pub(crate) use place::Place;
 pub use tls::{Mode as TlsMode, Tls};

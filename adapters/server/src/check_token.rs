@@ -4,7 +4,7 @@
 //! It needs the identity provider and no database, so its time is this machine's. The token comes
 //! from standard input, and no line repeats it or names its subject.
 
-use std::io::Read as _;
+use std::io::Read;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use bronzeward_core::time::DbTime;
@@ -27,11 +27,8 @@ pub async fn run<R: Rules>(
 ) -> Result<(Vec<String>, Option<Refusal>), ServeError> {
     let provider = identity_provider(config, rules)?;
     let access = access(config)?;
-    let mut token = Zeroizing::new(String::new());
-    std::io::stdin()
-        .take(LIMIT)
-        .read_to_string(&mut token)
-        .map_err(|_| part("standard input", "is the text of a token"))?;
+    let token =
+        read(std::io::stdin()).map_err(|_| part("standard input", "is the text of a token"))?;
     let passed = SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default();
@@ -41,6 +38,12 @@ pub async fn run<R: Rules>(
     let roles = Role::ALL.into_iter().filter(|role| held.contains(role));
     let roles = roles.map(Role::as_str).collect::<Vec<_>>();
     Ok((lines(&examined, &roles), examined.refusal()))
+}
+
+pub(crate) fn read(from: impl Read) -> std::io::Result<Zeroizing<String>> {
+    let mut token = Zeroizing::new(String::new());
+    from.take(LIMIT).read_to_string(&mut token)?;
+    Ok(token)
 }
 
 fn lines(examined: &Examined, roles: &[&str]) -> Vec<String> {

@@ -15,11 +15,12 @@ use bronzeward_postgres::store::PgStore;
 use bronzeward_wake::Shutdown;
 use bronzeward_words::id::EpochId;
 use bronzeward_words::rules::Rules;
-use clap::{Parser, Subcommand};
+use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::check_token;
 use crate::config::Config;
+use crate::doctor::{CheckConfig, Doctor};
 use crate::orphans;
 use crate::parts::SystemEntropy;
 use crate::reload::Reload;
@@ -38,12 +39,19 @@ pub struct Cli {
     pub command: Command,
 }
 
+#[derive(Debug, Args)]
+pub struct ConfigFile {
+    /// The server's configuration file.
+    #[arg(long, value_name = "FILE")]
+    pub(crate) config: PathBuf,
+}
+
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Serve the API until a SIGTERM or SIGINT. A SIGHUP reads roles and denied subjects again.
+    /// Serve the API and the pages until a SIGTERM or SIGINT. A SIGHUP reads roles and denied subjects again.
     Serve {
-        #[arg(long)]
-        config: PathBuf,
+        #[command(flatten)]
+        file: ConfigFile,
         /// After a restore: serve nothing but recovery entry until that has committed, and
         /// carry nothing out until a restart without this.
         #[arg(long)]
@@ -51,13 +59,18 @@ pub enum Command {
     },
     /// Bring the database to this binary's schema, with the service stopped.
     Migrate {
-        #[arg(long)]
-        config: PathBuf,
+        #[command(flatten)]
+        file: ConfigFile,
     },
-    /// Report generations that no committed reference names. Changes nothing.
+    /// List every fault of a configuration and of the files that it names. Asks no peer.
+    CheckConfig(CheckConfig),
+    /// Ask the database, OpenBao, the identity provider and the renderer whether a server can work
+    /// with them. Changes nothing.
+    Doctor(Doctor),
+    /// List the secret values in OpenBao that no stored text refers to. Changes nothing.
     Orphans {
-        #[arg(long)]
-        config: PathBuf,
+        #[command(flatten)]
+        file: ConfigFile,
         /// One cluster's; all that the provider lists without it.
         #[arg(long)]
         cluster: Option<String>,
@@ -65,8 +78,8 @@ pub enum Command {
     /// Report secrets that earlier versions stored in clear, by place, with the service
     /// stopped. Changes nothing without `--close`.
     Secrets {
-        #[arg(long)]
-        config: PathBuf,
+        #[command(flatten)]
+        file: ConfigFile,
         /// Move them to the provider, and rewrite every text that shows them.
         #[arg(long)]
         close: bool,
@@ -74,13 +87,23 @@ pub enum Command {
     /// Say why a server takes the access token on standard input or refuses it, and which roles
     /// it gives.
     CheckToken {
-        #[arg(long)]
-        config: PathBuf,
+        #[command(flatten)]
+        file: ConfigFile,
     },
     /// Automation tokens, with access to the database.
     Token {
         #[command(subcommand)]
         command: TokenCommand,
+    },
+    /// Print the script with which a shell completes these commands.
+    Completion {
+        /// The shell that reads it.
+        shell: clap_complete::Shell,
+    },
+    /// Write the manual pages.
+    Man {
+        /// Their folder, which is made if it is not there.
+        dir: PathBuf,
     },
 }
 
@@ -93,7 +116,11 @@ pub async fn process<R: Rules, D: Renderer + 'static>(
     watching: Option<Watching>,
 ) -> ExitCode {
     let cli = Cli::parse();
-    if !matches!(cli.command, Command::Serve { .. }) {
+    // A server begins its own log, and the two checks say all in their findings.
+    if !matches!(
+        cli.command,
+        Command::Serve { .. } | Command::CheckConfig(_) | Command::Doctor(_)
+    ) {
         crate::log::begin(None);
     }
     match run(cli, rules, around, watching).await {
@@ -118,30 +145,30 @@ async fn run<R: Rules, D: Renderer + 'static>(
 ) -> Result<Vec<String>, ServeError> {
     match cli.command {
         Command::Serve {
-            config,
+            file,
             recovery_start,
         } => {
             let starting = match recovery_start {
                 true => Starting::Recovery,
                 false => Starting::Normal,
             };
-            let reload = Reload::of(config.clone())?;
-            let config = Config::read(&config)?;
+            let reload = Reload::of(file.config.clone())?;
+            let config = Config::read(&file.config)?;
             let shutdown = Shutdown::new();
             stop_on_signal(shutdown.clone())?;
             let tested = (around, watching);
             run::serve(config, rules, starting, tested, shutdown, reload).await?;
             Ok(Vec::new())
         }
-        Command::Migrate { config } => migrate(&Config::read(&config)?).await,
-        Command::Orphans { config, cluster } => {
-            orphans::run(&Config::read(&config)?, cluster.as_deref(), rules).await
+        Command::Migrate { file } => migrate(&Config::read(&file.config)?).await,
+        Command::Orphans { file, cluster } => {
+            orphans::run(&Config::read(&file.config)?, cluster.as_deref(), rules).await
         }
-        Command::Secrets { config, close } => {
-            secrets::run(&Config::read(&config)?, close, rules).await
+        Command::Secrets { file, close } => {
+            secrets::run(&Config::read(&file.config)?, close, rules).await
         }
-        Command::CheckToken { config } => {
-            let (lines, refusal) = check_token::run(&Config::read(&config)?, rules).await?;
+        Command::CheckToken { file } => {
+            let (lines, refusal) = check_token::run(&Config::read(&file.config)?, rules).await?;
             match refusal {
                 None => Ok(lines),
                 Some(refusal) => {
@@ -151,11 +178,22 @@ async fn run<R: Rules, D: Renderer + 'static>(
             }
         }
         Command::Token { command } => tokens::run(command, rules).await,
+        Command::CheckConfig(check) => check.run().map(|()| Vec::new()),
+        Command::Doctor(doctor) => doctor.run(rules).await.map(|()| Vec::new()),
+        Command::Completion { shell } => {
+            let mut script = Vec::new();
+            clap_complete::generate(shell, &mut Cli::command(), "bronzeward", &mut script);
+            Ok(vec![String::from_utf8_lossy(&script).into_owned()])
+        }
+        Command::Man { dir } => std::fs::create_dir_all(&dir)
+            .and_then(|()| clap_mangen::generate_to(Cli::command(), &dir))
+            .map(|()| Vec::new())
+            .map_err(|_| run::part("the folder", "cannot be written")),
     }
 }
 
 /// What a person asked for, on standard output.
-fn print(lines: &[String]) -> std::io::Result<()> {
+pub(crate) fn print(lines: &[String]) -> std::io::Result<()> {
     let mut out = std::io::stdout().lock();
     lines.iter().try_for_each(|line| writeln!(out, "{line}"))
 }

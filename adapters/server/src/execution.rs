@@ -21,7 +21,7 @@ use crate::parts::{Bells, LoggedAlerts, Real, SystemTasks, SystemTimer};
 use crate::run::{ServeError, credential, endpoint, part};
 
 /// How long a node may take to accept a connection, and to answer a call.
-const LIMITS: ReadLimits = ReadLimits {
+pub(crate) const LIMITS: ReadLimits = ReadLimits {
     connect: Duration::from_secs(5),
     call: Duration::from_secs(10),
 };
@@ -32,7 +32,7 @@ const INTERVAL: Duration = Duration::from_secs(5);
 /// How long an accepted configuration is left to settle between two looks at its node.
 const SETTLING: Duration = Duration::from_secs(1);
 
-fn executor(provider: &Provider) -> Result<Arc<Executor>, ServeError> {
+pub(crate) fn executor(provider: &Provider) -> Result<Arc<Executor>, ServeError> {
     let artifact_key = KeyName::parse(&provider.keys.artifact)
         .ok_or(part("provider.keys", "is a Transit key's name"))?;
     let credential = credential(provider, Identity::Executor)?;

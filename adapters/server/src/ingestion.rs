@@ -9,7 +9,7 @@ use bronzeward_engine::ingestion::{Ingester, Settings};
 use bronzeward_engine::ports::node::ReadLimits;
 use bronzeward_engine::ports::renderer::Renderer;
 use bronzeward_engine::world::Db;
-use bronzeward_machinery::{Confinement, MachineryRenderer, Settings as Workers};
+use bronzeward_machinery::{Confinement, MachineryRenderer, Settings as Workers, StartError};
 use bronzeward_openbao::{Ingestion, Metadata};
 use bronzeward_talos::ReadOnlyTalos;
 use bronzeward_words::rules::Rules;
@@ -31,6 +31,15 @@ pub async fn renderer(config: &Config) -> Result<Option<MachineryRenderer>, Serv
     let Some(named) = &config.renderer else {
         return Ok(None);
     };
+    start_renderer(named).await.map(Some).map_err(|error| {
+        tracing::error!(event = "renderer-not-started", %error, "the renderer did not start");
+        part("renderer", "did not start; the log says why")
+    })
+}
+
+pub(crate) async fn start_renderer(
+    named: &config::Renderer,
+) -> Result<MachineryRenderer, StartError> {
     let workers = |program| Workers {
         count: named.workers,
         deadline: named.deadline.0,
@@ -44,14 +53,7 @@ pub async fn renderer(config: &Config) -> Result<Option<MachineryRenderer>, Serv
     let any = named.worker.iter().map(|program| (None, workers(program)));
     let each = named.programs.iter();
     let each = each.map(|(minor, program)| (Contract::parse(minor), workers(program)));
-    let programs = any.chain(each).collect();
-    let started = MachineryRenderer::start_all(programs)
-        .await
-        .map_err(|error| {
-            tracing::error!(event = "renderer-not-started", %error, "the renderer did not start");
-            part("renderer", "did not start; the log says why")
-        })?;
-    Ok(Some(started))
+    MachineryRenderer::start_all(any.chain(each).collect()).await
 }
 
 /// The workflow, in a process with a provider and a renderer.

@@ -18,7 +18,7 @@ use tokio::net::TcpListener;
 use crate::metrics::Metrics;
 use crate::run::{ServeError, part};
 
-const USUAL: SocketAddr = SocketAddr::V4(SocketAddrV4::new(Ipv4Addr::LOCALHOST, 9464));
+pub(crate) const USUAL: SocketAddr = SocketAddr::V4(SocketAddrV4::new(Ipv4Addr::LOCALHOST, 9464));
 
 /// A silent peer must not make a probe fail, which Kubernetes gives a second.
 const PEERS_DEADLINE: Duration = Duration::from_millis(500);
@@ -94,7 +94,8 @@ async fn ready(State(monitoring): State<Arc<Monitoring>>) -> (StatusCode, String
 }
 
 async fn metrics(State(monitoring): State<Arc<Monitoring>>) -> Response {
-    match monitoring.metrics.text().await {
+    let ready = (monitoring.unready)().await.is_empty();
+    match monitoring.metrics.text(ready).await {
         Ok(text) => ([(CONTENT_TYPE, prometheus_text::CONTENT_TYPE)], text).into_response(),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }

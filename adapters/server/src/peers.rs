@@ -20,18 +20,18 @@ const DEADLINE: Duration = Duration::from_secs(3);
 /// Tokens last for days, and each question is a line in OpenBao's audit log.
 const TOKEN_INTERVALS: u32 = 20;
 
-const SERVING: [(Identity, &str); 4] = [
+pub(crate) const SERVING: [(Identity, &str); 4] = [
     (Identity::Ingestion, "ingestion"),
     (Identity::Compiler, "compiler"),
     (Identity::Executor, "executor"),
     METADATA,
 ];
-const METADATA: (Identity, &str) = (Identity::Metadata, "metadata");
+pub(crate) const METADATA: (Identity, &str) = (Identity::Metadata, "metadata");
 
 /// By identity, in seconds since 1970.
 pub(crate) type TokenEnds = Paced<Vec<(&'static str, i64)>>;
 
-fn token(
+pub(crate) fn token(
     provider: &Provider,
     (identity, name): (Identity, &'static str),
 ) -> Result<OwnToken, ServeError> {

@@ -60,6 +60,7 @@ fn fixed(started: &Config, now: &Config) -> String {
         execution,
         operations,
         log,
+        web,
     } = now;
     let differs = |one: &dyn Debug, other: &dyn Debug| format!("{one:?}") != format!("{other:?}");
     keys(&[
@@ -72,6 +73,8 @@ fn fixed(started: &Config, now: &Config) -> String {
         ("execution", differs(execution, &started.execution)),
         ("operations", differs(operations, &started.operations)),
         ("log", differs(log, &started.log)),
+        ("auth.signIn", differs(&auth.sign_in, &started.auth.sign_in)),
+        ("web", differs(web, &started.web)),
     ])
 }
 

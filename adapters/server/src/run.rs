@@ -62,6 +62,9 @@ pub enum ServeError {
     /// Its checks are printed before.
     #[error("{0}")]
     Examined(bronzeward_oidc::Refusal),
+    /// They are printed before.
+    #[error("{0} of the checks failed")]
+    Checks(usize),
     #[error("standard output is closed")]
     Output,
 }
@@ -91,7 +94,7 @@ pub(crate) async fn serve<R: Rules, D: Renderer + 'static>(
 ) -> Result<(), ServeError> {
     let calls = crate::log::begin(config.log.format);
     let started = start(&config, rules, starting, tested, &shutdown);
-    let (app, listener) = tokio::time::timeout(STARTING, started)
+    let (app, listener, cursor_key) = tokio::time::timeout(STARTING, started)
         .await
         .map_err(|_| ServeError::Slow)??;
     let operations = config.operations.clone();
@@ -102,12 +105,14 @@ pub(crate) async fn serve<R: Rules, D: Renderer + 'static>(
         metrics: Metrics::new(calls, pool, starting, tokens, operations.interval.0),
     };
     monitoring.serve(operations.listen).await?;
-    tokio::spawn(reload.run(config, app.access.clone()));
     let address = listener.local_addr().map_err(|_| ServeError::Listener)?;
+    let (api, humans) = (router(Arc::clone(&app)), &app.humans.0);
+    let all = crate::pages::beside(api, &config, address, humans, &cursor_key, shutdown.clone())?;
+    tokio::spawn(reload.run(config, app.access.clone()));
     tracing::info!(event = "serving", %address, "bronzeward serves");
     crate::notify::serving(&shutdown);
     let (asked, drain) = (shutdown.clone(), operations.drain.0);
-    let serving = axum::serve(listener, router(app)).with_graceful_shutdown(async move {
+    let serving = axum::serve(listener, all).with_graceful_shutdown(async move {
         asked.wait().await;
         // A balancer goes on sending until it has seen that this process is not ready.
         tokio::time::sleep(drain).await;
@@ -131,7 +136,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
     starting: Starting,
     (around, watching): (impl FnOnce(MachineryRenderer) -> D, Option<Watching>),
     shutdown: &Shutdown,
-) -> Result<(Arc<App<Real<R, D>>>, TcpListener), ServeError> {
+) -> Result<(Arc<App<Real<R, D>>>, TcpListener, [u8; 32]), ServeError> {
     if let Some(provider) = &config.provider {
         provider.check_tokens()?;
     }
@@ -213,7 +218,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
     let listener = TcpListener::bind(config.listen)
         .await
         .map_err(|_| part("listen", "cannot be bound"))?;
-    Ok((Arc::new(app), listener))
+    Ok((Arc::new(app), listener, cursor_key))
 }
 
 async fn read_installation(

@@ -21,27 +21,23 @@ use bronzeward_postgres::store::PgStore;
 use bronzeward_words::Role;
 use bronzeward_words::id::PrincipalId;
 use bronzeward_words::rules::Rules;
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 
+use crate::commands::ConfigFile;
 use crate::config::Config;
 use crate::parts::{Real, SystemEntropy};
 use crate::run::{self, ServeError, part};
-
-#[derive(Debug, Args)]
-pub struct Common {
-    #[arg(long)]
-    config: PathBuf,
-}
 
 #[derive(Debug, Subcommand)]
 pub enum TokenCommand {
     /// Create a service identity and print its first token.
     Issue {
         #[command(flatten)]
-        common: Common,
+        common: ConfigFile,
+        /// What the identity is called.
         #[arg(long)]
         name: String,
-        /// An `idn_…` identifier, or `<issuer>|<subject>`.
+        /// Who answers for it: an `idn_…` identifier, or `<issuer>|<subject>`.
         #[arg(long)]
         responsible: String,
         /// Who runs this command: an `idn_…` identifier, or `<issuer>|<subject>`.
@@ -50,38 +46,42 @@ pub enum TokenCommand {
         /// `viewer`, `author` or `publisher`; may be given more than once.
         #[arg(long = "role", required = true)]
         roles: Vec<String>,
-        /// 1 to 90; 30 without it.
+        /// How many days the token lasts: 1 to 90; 30 without it.
         #[arg(long)]
         days: Option<i64>,
     },
     /// Replace a service identity's token and print the new one.
     Rotate {
         #[command(flatten)]
-        common: Common,
+        common: ConfigFile,
         /// An `idn_…` identifier, or a name.
         #[arg(long)]
         identity: String,
+        /// Who runs this command: an `idn_…` identifier, or `<issuer>|<subject>`.
         #[arg(long)]
         operator: String,
         /// The roles of the token before, without it.
         #[arg(long = "role")]
         roles: Vec<String>,
+        /// How many days the token lasts: 1 to 90; 30 without it.
         #[arg(long)]
         days: Option<i64>,
     },
     /// Revoke a service identity's token; the identity stays.
     Revoke {
         #[command(flatten)]
-        common: Common,
+        common: ConfigFile,
+        /// An `idn_…` identifier, or a name.
         #[arg(long)]
         identity: String,
+        /// Who runs this command: an `idn_…` identifier, or `<issuer>|<subject>`.
         #[arg(long)]
         operator: String,
     },
     /// List every token ever issued.
     List {
         #[command(flatten)]
-        common: Common,
+        common: ConfigFile,
     },
 }
 

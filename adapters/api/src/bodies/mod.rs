@@ -21,4 +21,5 @@ pub mod problem;
 pub mod recovery;
 pub mod release;
 pub mod server;
+pub mod sign_in;
 pub mod timeline;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::{ConfigError, Lasting, OneOrMore, refuse};
+use super::{Faults, Lasting, OneOrMore, SignIn};
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -14,6 +14,8 @@ pub struct Auth {
     pub roles: Roles,
     #[serde(default)]
     pub denied_subjects: Vec<DeniedSubject>,
+    #[serde(default)]
+    pub sign_in: SignIn,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -68,18 +70,17 @@ pub struct DeniedSubject {
 }
 
 impl Auth {
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    pub(super) fn check(&self, faults: &mut Faults) {
         for (number, subject) in self.denied_subjects.iter().enumerate() {
             let human = subject.iss.is_some() && subject.sub.is_some();
             let service = subject.identity.is_some() || subject.name.is_some();
             let mixed = service && (subject.iss.is_some() || subject.sub.is_some());
             if mixed || human == service {
-                return Err(refuse(
+                faults.add(
                     format!("auth.deniedSubjects[{number}]"),
                     "names a human by iss and sub, or a service identity by identity and name",
-                ));
+                );
             }
         }
-        Ok(())
     }
 }

@@ -7,7 +7,7 @@ use bronzeward_postgres::session::{Tls, TlsMode};
 use serde::Deserialize;
 
 use super::value::Lasting;
-use super::{ConfigError, password_in, refuse};
+use super::{Faults, password_in};
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -68,21 +68,17 @@ impl Database {
             .filter_map(|(place, file)| Some((place, file.as_mut()?)))
     }
 
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    pub(super) fn check(&self, faults: &mut Faults) {
         if password_in(&self.dsn) {
-            return Err(refuse("database.dsn", "a password stands in its own file"));
+            faults.add("database.dsn", "a password stands in its own file");
         }
         if self.max_lifetime.0.is_zero() {
-            return Err(refuse("database.maxLifetime", "is longer than zero"));
+            faults.add("database.maxLifetime", "is longer than zero");
         }
         let paired = |tls: &DatabaseTls| tls.cert_file.is_some() == tls.key_file.is_some();
         if !self.tls.iter().all(paired) {
-            return Err(refuse(
-                "database.tls",
-                "has certFile and keyFile, or neither",
-            ));
+            faults.add("database.tls", "has certFile and keyFile, or neither");
         }
-        Ok(())
     }
 }
 

@@ -5,10 +5,12 @@
 
 mod auth;
 mod database;
+mod examine;
 mod operations;
 mod paths;
 pub mod provider;
 mod renderer;
+mod sign_in;
 mod value;
 
 use std::fs;
@@ -22,6 +24,7 @@ pub use database::Database;
 pub use operations::{Log, LogFormat, Operations};
 pub use provider::Provider;
 pub use renderer::{Confinement, Renderer};
+pub use sign_in::{SignIn, Web};
 use value::{Lasting, OneOrMore};
 
 /// Why a configuration is refused: where, and by which rule.
@@ -36,6 +39,26 @@ fn refuse(place: impl Into<String>, rule: &'static str) -> ConfigError {
     ConfigError {
         place: place.into(),
         rule,
+    }
+}
+
+/// All that is wrong with a configuration, in the order in which it was found.
+#[derive(Debug, Default)]
+pub(crate) struct Faults(pub Vec<ConfigError>);
+
+impl Faults {
+    pub(crate) fn add(&mut self, place: impl Into<String>, rule: &'static str) {
+        self.0.push(refuse(place, rule));
+    }
+
+    fn first(self) -> Result<(), ConfigError> {
+        self.0.into_iter().next().map_or(Ok(()), Err)
+    }
+
+    fn unless(&mut self, holds: bool, place: &str, rule: &'static str) {
+        if !holds {
+            self.add(place, rule);
+        }
     }
 }
 
@@ -54,6 +77,7 @@ pub struct Config {
     pub operations: Operations,
     #[serde(default)]
     pub log: Log,
+    pub web: Option<Web>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -164,55 +188,58 @@ impl Config {
         let text = fs::read_to_string(path).map_err(|_| refuse("file", "cannot be read"))?;
         let mut config = parse(&text)?;
         let folder = path.parent().unwrap_or(Path::new("."));
-        paths::resolve(&mut config, folder, std::env::var_os(paths::CREDENTIALS))?;
+        paths::resolve(&mut config, folder, std::env::var_os(paths::CREDENTIALS)).first()?;
         config.check()?;
         Ok(config)
     }
 
     fn check(&self) -> Result<(), ConfigError> {
-        self.database.check()?;
-        self.auth.check()?;
-        self.operations.check()?;
+        let mut faults = Faults::default();
+        self.check_all(&mut faults);
+        faults.first()
+    }
+
+    fn check_all(&self, faults: &mut Faults) {
+        self.database.check(faults);
+        self.auth.check(faults);
+        self.check_sign_in(faults);
+        self.operations.check(faults);
         if let Some(provider) = &self.provider {
-            provider.check()?;
+            provider.check(faults);
             if self.ingestion.is_none() {
-                return Err(refuse("ingestion", "is required with a provider"));
+                faults.add("ingestion", "is required with a provider");
             }
             if self.renderer.is_none() {
-                return Err(refuse("renderer", "is required with a provider"));
+                faults.add("renderer", "is required with a provider");
             }
         }
-        self.renderer.iter().try_for_each(Renderer::check)?;
-        self.ingestion.iter().try_for_each(Ingestion::check)?;
-        self.execution.iter().try_for_each(Execution::check)
+        self.renderer.iter().for_each(|part| part.check(faults));
+        self.ingestion.iter().for_each(|part| part.check(faults));
+        self.execution.iter().for_each(|part| part.check(faults));
     }
 }
 
 impl Ingestion {
-    fn check(&self) -> Result<(), ConfigError> {
-        instance("ingestion.instance", &self.instance)?;
+    fn check(&self, faults: &mut Faults) {
+        instance("ingestion.instance", &self.instance, faults);
         if self.heartbeat.0.is_zero() || self.sweep.0.is_zero() {
-            return Err(refuse(
-                "ingestion",
-                "heartbeat and sweep are longer than zero",
-            ));
+            faults.add("ingestion", "heartbeat and sweep are longer than zero");
         }
         // A lease has to outlast a heartbeat, and to end before the ingestion itself does.
         if self.heartbeat.0 >= self.lease.0 || self.lease.0 >= self.absolute_expiry.0 {
-            return Err(refuse(
+            faults.add(
                 "ingestion",
                 "heartbeat is shorter than lease, and lease than absoluteExpiry",
-            ));
+            );
         }
-        Ok(())
     }
 }
 
 impl Execution {
-    fn check(&self) -> Result<(), ConfigError> {
-        instance("execution.instance", &self.instance)?;
+    fn check(&self, faults: &mut Faults) {
+        instance("execution.instance", &self.instance, faults);
         if self.settle_floor.0 < LEAST_SETTLE_FLOOR {
-            return Err(refuse("execution.settleFloor", "is at least 30s"));
+            faults.add("execution.settleFloor", "is at least 30s");
         }
         for (place, length) in [
             (
@@ -224,12 +251,12 @@ impl Execution {
             ("execution.driftInterval", self.drift_interval),
         ] {
             if length.0.is_zero() {
-                return Err(refuse(place, "is longer than zero"));
+                faults.add(place, "is longer than zero");
             }
         }
         let defaults = &self.plan_defaults;
         if self.max_transport_deadline.0 < Duration::from_secs(1) {
-            return Err(refuse("execution.maxTransportDeadline", "is at least 1s"));
+            faults.add("execution.maxTransportDeadline", "is at least 1s");
         }
         for (place, length) in [
             ("expiresIn", defaults.expires_in),
@@ -243,34 +270,30 @@ impl Execution {
             if length.0 != Duration::from_secs(seconds) || !(1..=LONGEST_OF_PLAN).contains(&seconds)
             {
                 let place = format!("execution.planDefaults.{place}");
-                return Err(refuse(place, "is whole seconds, from 1s to 168h"));
+                faults.add(place, "is whole seconds, from 1s to 168h");
             }
         }
         if defaults.transport_deadline.0 > self.max_transport_deadline.0
             || defaults.transport_deadline.0 > defaults.verification_deadline.0
         {
-            return Err(refuse(
+            faults.add(
                 "execution.planDefaults.transportDeadline",
                 "is at most maxTransportDeadline and verificationDeadline",
-            ));
+            );
         }
         if !(1..=10).contains(&defaults.max_attempts) {
-            return Err(refuse("execution.planDefaults.maxAttempts", "is 1 to 10"));
+            faults.add("execution.planDefaults.maxAttempts", "is 1 to 10");
         }
-        Ok(())
     }
 }
 
 /// The first part of an owner string.
-fn instance(place: &'static str, text: &str) -> Result<(), ConfigError> {
+fn instance(place: &'static str, text: &str, faults: &mut Faults) {
     let spelled = text
         .bytes()
         .all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.'));
-    if spelled && (1..=64).contains(&text.len()) {
-        Ok(())
-    } else {
-        Err(refuse(place, "is 1 to 64 characters of A-Z a-z 0-9 . _ -"))
-    }
+    let named = spelled && (1..=64).contains(&text.len());
+    faults.unless(named, place, "is 1 to 64 characters of A-Z a-z 0-9 . _ -");
 }
 
 /// Whether a connection string carries a password, as a URL or as key and value pairs.
@@ -289,7 +312,7 @@ fn parse(text: &str) -> Result<Config, ConfigError> {
         let place = error.path().to_string();
         refuse(
             place,
-            "is unknown, missing or not of the form the operator guide gives",
+            "is unknown, missing or of another form; `bronzeward check-config` says more",
         )
     })
 }

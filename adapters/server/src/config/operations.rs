@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-use super::{ConfigError, Lasting, refuse};
+use super::{Faults, Lasting};
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -29,14 +29,13 @@ impl Default for Operations {
 }
 
 impl Operations {
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    pub(super) fn check(&self, faults: &mut Faults) {
         if self.interval.0.is_zero() || self.interval.0 > Duration::from_secs(3_600) {
-            return Err(refuse("operations.interval", "is from 1ms to 1h"));
+            faults.add("operations.interval", "is from 1ms to 1h");
         }
         if self.drain.0 > Duration::from_secs(300) {
-            return Err(refuse("operations.drain", "is at most 5m"));
+            faults.add("operations.drain", "is at most 5m");
         }
-        Ok(())
     }
 }
 

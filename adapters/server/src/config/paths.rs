@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use super::{Config, ConfigError, Provider, refuse};
+use super::{Config, Faults, Provider};
 
 /// The variable by which systemd says where a service's credentials are.
 pub(super) const CREDENTIALS: &str = "CREDENTIALS_DIRECTORY";
@@ -12,22 +12,17 @@ const IN_CREDENTIALS: &str = "${CREDENTIALS_DIRECTORY}";
 
 /// Makes every path whole: those that begin with `${CREDENTIALS_DIRECTORY}` are from the folder
 /// that this variable names, relative ones from the configuration's own.
-pub(super) fn resolve(
-    config: &mut Config,
-    folder: &Path,
-    credentials: Option<OsString>,
-) -> Result<(), ConfigError> {
+pub(super) fn resolve(config: &mut Config, folder: &Path, credentials: Option<OsString>) -> Faults {
+    let mut faults = Faults::default();
     let credentials = credentials.map(PathBuf::from);
     for (place, path) in paths(config) {
-        *path = match path.strip_prefix(IN_CREDENTIALS) {
-            Err(_) => folder.join(&*path),
-            Ok(inner) => match &credentials {
-                Some(credentials) => credentials.join(inner),
-                None => return Err(refuse(place, "needs the variable CREDENTIALS_DIRECTORY")),
-            },
-        };
+        match (path.strip_prefix(IN_CREDENTIALS), &credentials) {
+            (Err(_), _) => *path = folder.join(&*path),
+            (Ok(inner), Some(credentials)) => *path = credentials.join(inner),
+            (Ok(_), None) => faults.add(place, "needs the variable CREDENTIALS_DIRECTORY"),
+        }
     }
-    Ok(())
+    faults
 }
 
 fn paths(config: &mut Config) -> Vec<(&'static str, &mut PathBuf)> {
@@ -40,6 +35,11 @@ fn paths(config: &mut Config) -> Vec<(&'static str, &mut PathBuf)> {
         let programs = renderer.programs.values_mut();
         paths.extend(programs.map(|file| ("renderer.programs", file)));
     }
+    let secret = config
+        .web
+        .as_mut()
+        .and_then(|web| web.client_secret_file.as_mut());
+    paths.extend(secret.map(|file| ("web.clientSecretFile", file)));
     let provider = config.provider.iter_mut();
     paths.extend(provider.flat_map(Provider::files));
     paths

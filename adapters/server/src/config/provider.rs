@@ -7,7 +7,7 @@ use bronzeward_files::Modes;
 use serde::Deserialize;
 
 use super::value::OneOrMore;
-use super::{ConfigError, refuse};
+use super::{ConfigError, Faults, refuse};
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -74,6 +74,18 @@ pub struct Keys {
     pub staging: String,
     pub digest: String,
     pub artifact: String,
+}
+
+impl Keys {
+    /// What each key is for, and its name.
+    pub(crate) fn each(&self) -> [(&'static str, &str); 4] {
+        [
+            ("baseline", &self.baseline),
+            ("staging", &self.staging),
+            ("digest", &self.digest),
+            ("artifact", &self.artifact),
+        ]
+    }
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -183,30 +195,25 @@ impl Provider {
             .collect()
     }
 
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
-        self.check_identities()?;
-        let keys = [
-            &self.keys.baseline,
-            &self.keys.staging,
-            &self.keys.digest,
-            &self.keys.artifact,
-        ];
+    pub(super) fn check(&self, faults: &mut Faults) {
+        self.check_identities(faults);
+        let keys = self.keys.each().map(|(_, key)| key);
         if keys.iter().collect::<BTreeSet<_>>().len() != keys.len() {
-            return Err(refuse("provider.keys", "are all different"));
+            faults.add("provider.keys", "are all different");
         }
         // `transit/<key>@v<N>` is at most 256 bytes at any version.
         if self.keys.digest.len() > 227 {
-            return Err(refuse("provider.keys.digest", "is at most 227 bytes"));
+            faults.add("provider.keys.digest", "is at most 227 bytes");
         }
         let mut seen = BTreeSet::new();
         for (place, file) in self.token_files() {
             if !seen.insert(file) {
-                return Err(refuse(place, "is another identity's file"));
+                faults.add(place, "is another identity's file");
             }
-            bronzeward_files::check(file, self.token_file_modes.into())
-                .map_err(|refusal| refuse(place, refusal.rule()))?;
+            if let Err(refusal) = bronzeward_files::check(file, self.token_file_modes.into()) {
+                faults.add(place, refusal.rule());
+            }
         }
-        Ok(())
     }
 
     /// Whether this process can read the tokens that a server uses. The report's is another
@@ -227,40 +234,39 @@ impl Provider {
     }
 
     /// Each identity has a token file, or all of them log in.
-    fn check_identities(&self) -> Result<(), ConfigError> {
+    fn check_identities(&self, faults: &mut Faults) {
         for (identity, place) in IDENTITIES {
             match (&self.auth, self.token_file(identity)) {
                 (Some(_), Some(_)) => {
-                    return Err(refuse(place, "is not read beside provider.auth"));
+                    faults.add(place, "is not read beside provider.auth");
                 }
                 (None, None) if identity != Identity::Report => {
-                    return Err(refuse(place, "is required without provider.auth"));
+                    faults.add(place, "is required without provider.auth");
                 }
                 _ => {}
             }
         }
-        self.auth.iter().try_for_each(Logins::check)
+        self.auth.iter().for_each(|part| part.check(faults));
     }
 }
 
 impl Logins {
-    fn check(&self) -> Result<(), ConfigError> {
+    fn check(&self, faults: &mut Faults) {
         let approle = self.method == Method::Approle;
         if approle != self.secret_id_files.is_some() {
             let rule = "are there with the method approle, and with no other";
-            return Err(refuse("provider.auth.secretIdFiles", rule));
+            faults.add("provider.auth.secretIdFiles", rule);
         }
         if approle && self.token_file.is_some() {
             let rule = "is the method kubernetes's alone";
-            return Err(refuse("provider.auth.tokenFile", rule));
+            faults.add("provider.auth.tokenFile", rule);
         }
         let files = self.secret_id_files.as_ref();
         if files.is_some_and(|files| files.report.is_some() != self.roles.report.is_some()) {
-            return Err(refuse(
+            faults.add(
                 "provider.auth",
                 "has a role and a file for the report, or neither",
-            ));
+            );
         }
-        Ok(())
     }
 }

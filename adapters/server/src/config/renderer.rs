@@ -7,8 +7,8 @@ use std::time::Duration;
 use bronzeward_words::talos::Contract;
 use serde::Deserialize;
 
+use super::Faults;
 use super::value::{Bytes, Lasting};
-use super::{ConfigError, refuse};
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
@@ -50,17 +50,15 @@ pub enum Confinement {
 }
 
 impl Renderer {
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    pub(super) fn check(&self, faults: &mut Faults) {
         let mut minors = self.programs.keys();
         if !minors.all(|minor| Contract::parse(minor).is_some()) {
-            return Err(refuse(
+            faults.add(
                 "renderer.programs",
                 "names each worker by its Talos minor, as v1.13",
-            ));
+            );
         }
-        match self.worker.is_some() || !self.programs.is_empty() {
-            true => Ok(()),
-            false => Err(refuse("renderer", "names a worker, or programs")),
-        }
+        let named = self.worker.is_some() || !self.programs.is_empty();
+        faults.unless(named, "renderer", "names a worker, or programs");
     }
 }

@@ -85,7 +85,7 @@ fn a_path_is_from_the_credentials_of_the_service_or_from_the_configurations_fold
     let resolved = |folder: &str, credentials: Option<&str>| -> Result<PathBuf, ConfigError> {
         let mut config = parse(&with_tokens(folder)).unwrap();
         let credentials = credentials.map(Into::into);
-        paths::resolve(&mut config, Path::new("/etc/bronzeward"), credentials)?;
+        paths::resolve(&mut config, Path::new("/etc/bronzeward"), credentials).first()?;
         Ok(config.provider.unwrap().executor_token_file.unwrap())
     };
     let run = Some("/run/credentials/bronzeward.service");
@@ -283,7 +283,9 @@ fn tls_to_the_database_is_verified_in_full_unless_the_configuration_says_less() 
     };
     let asked = |tls: &str| {
         let mut config = parse(&with(tls)).unwrap();
-        paths::resolve(&mut config, Path::new("/etc/bw"), None).unwrap();
+        paths::resolve(&mut config, Path::new("/etc/bw"), None)
+            .first()
+            .unwrap();
         config.check().unwrap();
         assert_eq!(config.database.max_lifetime.0, Duration::from_secs(420));
         config.database.tls.unwrap().asked()

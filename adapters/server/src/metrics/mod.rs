@@ -65,10 +65,12 @@ impl Metrics {
     }
 
     /// In Prometheus's text format.
-    pub(crate) async fn text(&self) -> Result<String, std::fmt::Error> {
+    pub(crate) async fn text(&self, ready: bool) -> Result<String, std::fmt::Error> {
         let (census, tokens) = tokio::join!(self.census.value(), self.tokens.value());
         let mut registry = Registry::with_prefix("bronzeward");
         self.of_the_process(&mut registry);
+        let ready = gauge([(Vec::new(), f64::from(ready))]);
+        registry.register("ready", "Whether /readyz answers 200", ready);
         self.calls.register(&mut registry);
         let ends = tokens
             .iter()

@@ -54,7 +54,7 @@ impl<E: Endpoint> Brings<E> for (&Write, &E::Request) {
 }
 
 impl Write {
-    fn headers(&self, request: RequestBuilder) -> Result<RequestBuilder, ClientError> {
+    pub(crate) fn headers(&self, request: RequestBuilder) -> Result<RequestBuilder, ClientError> {
         let mut request = request.header("Idempotency-Key", self.key.as_str());
         if let Some(etag) = &self.if_match {
             request = request.header(IF_MATCH, header(etag)?);

@@ -1,7 +1,7 @@
 //! One request and its answer: the only place that builds and reads HTTP.
 
 use bronzeward_api::bodies::problem::Problem;
-use bronzeward_api::routes::{Access, Endpoint, Route};
+use bronzeward_api::routes::{Access, Endpoint};
 use reqwest::header::{AUTHORIZATION, ETAG, HeaderMap, HeaderValue, LOCATION};
 use reqwest::{RequestBuilder, StatusCode, Url};
 use serde::de::DeserializeOwned;
@@ -16,21 +16,29 @@ impl Client {
     pub async fn send<E: Endpoint>(&self, route: E, with: impl Brings<E>) -> Called<E::Answer> {
         let mut request = self
             .http
-            .request(E::ROUTE.method.http(), self.address(&route));
-        let token = self.token.as_ref();
-        if let Some(token) = token.filter(|_| E::ROUTE.access != Access::Anonymous) {
-            let mut value = header(&format!("Bearer {}", token.0))?;
-            value.set_sensitive(true);
-            request = request.header(AUTHORIZATION, value);
+            .request(E::ROUTE.method.http(), self.address(&route.path()));
+        if E::ROUTE.access != Access::Anonymous {
+            request = self.signed(request)?;
         }
-        let (status, headers, body) = self.arrived(E::ROUTE, with.onto(request)?).await?;
+        let (status, headers, body) = self
+            .arrived(E::ROUTE.method.as_str(), with.onto(request)?)
+            .await?;
         read(status, &headers, &body)
     }
 
+    pub(crate) fn signed(&self, request: RequestBuilder) -> Result<RequestBuilder, ClientError> {
+        let Some(token) = &self.token else {
+            return Ok(request);
+        };
+        let mut value = header(&format!("Bearer {}", token.0))?;
+        value.set_sensitive(true);
+        Ok(request.header(AUTHORIZATION, value))
+    }
+
     /// Sends a request and takes its whole answer, which whoever watches sees first.
-    async fn arrived(
+    pub(crate) async fn arrived(
         &self,
-        route: &Route,
+        method: &str,
         request: RequestBuilder,
     ) -> Result<(StatusCode, HeaderMap, Vec<u8>), ClientError> {
         let response = request.send().await.map_err(ClientError::transport)?;
@@ -45,7 +53,7 @@ impl Client {
                 None => url.path().to_owned(),
             };
             watch(&Arrived {
-                method: route.method.as_str(),
+                method,
                 path: &path,
                 status: status.as_u16(),
                 headers: &headers,
@@ -55,10 +63,12 @@ impl Client {
         Ok((status, headers, body))
     }
 
-    /// The route's path below the base. Identifiers and names stand in a URL as they are.
-    fn address(&self, route: &impl Endpoint) -> Url {
+    /// A path with its query, below the base. Identifiers and names stand in a URL as they are.
+    pub(crate) fn address(&self, path: &str) -> Url {
         let mut url = self.base.clone();
-        let path = format!("{}{}", url.path().trim_end_matches('/'), route.path());
+        let (path, query) = path.split_once('?').unwrap_or((path, ""));
+        url.set_query(Some(query).filter(|query| !query.is_empty()));
+        let path = format!("{}{path}", url.path().trim_end_matches('/'));
         url.set_path(&path);
         url
     }
@@ -72,7 +82,11 @@ fn text(headers: &HeaderMap, name: &str) -> Option<String> {
     headers.get(name)?.to_str().ok().map(str::to_owned)
 }
 
-fn read<T: DeserializeOwned>(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> Called<T> {
+pub(crate) fn read<T: DeserializeOwned>(
+    status: StatusCode,
+    headers: &HeaderMap,
+    body: &[u8],
+) -> Called<T> {
     let epoch = text(headers, "Bronzeward-Epoch");
     let not_understood = ClientError::NotUnderstood {
         status: status.as_u16(),

@@ -7,6 +7,9 @@ mod answer;
 mod brings;
 mod call;
 mod error;
+mod raw;
+pub mod settling;
+pub mod suspects;
 pub mod wording;
 mod write;
 
@@ -17,6 +20,7 @@ pub use answer::{Answer, Arrived};
 pub use brings::{Brings, Direction, Paging};
 pub use bronzeward_api as api;
 pub use error::{ClientError, Transport};
+pub use raw::Events;
 pub use reqwest::header::HeaderMap;
 pub use write::{IdempotencyKey, MalformedKey, Write};
 
@@ -61,6 +65,11 @@ impl Client {
             .timeout(std::time::Duration::from_secs(60))
             .build()
             .map_err(ClientError::transport)?;
+        Self::over(http, base)
+    }
+
+    /// The same over connections of the caller's, as for a private certificate authority.
+    pub fn over(http: reqwest::Client, base: &str) -> Result<Self, ClientError> {
         let base = Url::parse(base).map_err(|_| ClientError::BaseAddress)?;
         if !matches!(base.scheme(), "http" | "https") || !base.has_host() {
             return Err(ClientError::BaseAddress);

@@ -1,1 +1,69 @@
-//! `bronzectl`: the command line, a client of the public API.
+//! `bronzectl`, the command line. It speaks the public API with its user's own token.
+
+mod change;
+mod commands;
+mod drafting;
+mod failure;
+mod follow;
+mod home;
+mod out;
+mod planning;
+mod publish;
+mod reach;
+mod session;
+mod tree;
+mod value;
+
+use std::io::ErrorKind;
+use std::process::ExitCode;
+
+use clap::{ArgMatches, FromArgMatches};
+use clap_complete::CompleteEnv;
+
+use failure::{Exit, Failure};
+use out::Out;
+pub use reach::REACH;
+pub use tree::command;
+
+pub fn main() -> ExitCode {
+    CompleteEnv::with_factory(command)
+        .var(commands::shell::COMPLETE)
+        .complete();
+    let parsed = command()
+        .try_get_matches()
+        .and_then(|matches| Ok((tree::Line::from_arg_matches(&matches)?, words(&matches))));
+    let (line, words) = match parsed {
+        Ok(parsed) => parsed,
+        Err(error) => {
+            let _reader_has_gone = error.print();
+            return ExitCode::from(if error.use_stderr() {
+                Exit::Usage as u8
+            } else {
+                0
+            });
+        }
+    };
+    let out = Out {
+        format: line.options.output,
+        color: line.options.color,
+    };
+    let failure = match (line.run(), out::UNWRITTEN.get()) {
+        (Ok(()), None | Some(ErrorKind::BrokenPipe)) => return ExitCode::SUCCESS,
+        (Ok(()), Some(cause)) => Failure::new(cause.to_string()).what("the output was not written"),
+        (Err(failure), _) => failure,
+    };
+    let mut failure = failure.what(format!("`{words}` was not carried out"));
+    if failure.exit == Exit::Usage {
+        failure
+            .next
+            .get_or_insert(format!("bronzectl {words} --help"));
+    }
+    out.failure(&failure);
+    ExitCode::from(failure.exit as u8)
+}
+
+/// The command's name, as `machine freeze`.
+fn words(matches: &ArgMatches) -> String {
+    let steps = std::iter::successors(matches.subcommand(), |(_, below)| below.subcommand());
+    steps.map(|(word, _)| word).collect::<Vec<_>>().join(" ")
+}

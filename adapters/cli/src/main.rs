@@ -1,0 +1,5 @@
+//! The program `bronzectl`.
+
+fn main() -> std::process::ExitCode {
+    bronzeward_cli::main()
+}

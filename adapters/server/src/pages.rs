@@ -10,7 +10,6 @@ use axum::routing::get;
 use axum::{Json, Router};
 use bronzeward_api::bodies::sign_in::{PATH, SignIn};
 use bronzeward_files::Modes;
-use bronzeward_wake::Shutdown;
 use bronzeward_words::rules::Rules;
 use ring::hmac;
 use tower::ServiceExt as _;
@@ -31,7 +30,6 @@ pub(crate) fn beside<R: Rules>(
     bound: SocketAddr,
     provider: &bronzeward_oidc::Provider<R>,
     cursor_key: &[u8; 32],
-    shutdown: Shutdown,
 ) -> Result<Router, ServeError> {
     let Some(address) = config.public_address(bound).filter(|_| config.signs_in()) else {
         return Ok(api);
@@ -51,7 +49,6 @@ pub(crate) fn beside<R: Rules>(
             notice: web.notice.clone(),
             cookie_key: cookie_key(cursor_key),
             provider,
-            stopping: Arc::new(move || shutdown.asked()),
         };
         bronzeward_web::router(settings).map_err(|_| part("web", "gives no client of the API"))
     });

@@ -107,7 +107,7 @@ pub(crate) async fn serve<R: Rules, D: Renderer + 'static>(
     monitoring.serve(operations.listen).await?;
     let address = listener.local_addr().map_err(|_| ServeError::Listener)?;
     let (api, humans) = (router(Arc::clone(&app)), &app.humans.0);
-    let all = crate::pages::beside(api, &config, address, humans, &cursor_key, shutdown.clone())?;
+    let all = crate::pages::beside(api, &config, address, humans, &cursor_key)?;
     tokio::spawn(reload.run(config, app.access.clone()));
     tracing::info!(event = "serving", %address, "bronzeward serves");
     crate::notify::serving(&shutdown);

@@ -21,6 +21,7 @@ use bronzeward_engine::principal::authenticate::{
     Access, Authenticated, Authenticator, NotAuthenticated,
 };
 use bronzeward_engine::recovery::look::Recoverer;
+use bronzeward_engine::release::preview::Previewer;
 use bronzeward_engine::world::{Db, World};
 use http::{HeaderMap, StatusCode};
 
@@ -82,6 +83,8 @@ pub struct App<W: World> {
     pub ingestion: Option<Arc<W::Ingestion>>,
     /// The workflow behind ingestions and fragments; none in a process without a provider.
     pub ingester: Option<Ingester<W>>,
+    /// None in a process that publishes nothing.
+    pub previewer: Option<Previewer<W>>,
     /// What a plan's diff is read with; none in a process without a renderer.
     pub renderer: Option<Arc<W::Renderer>>,
     pub notifier: Arc<W::Notifier>,

@@ -69,6 +69,7 @@ const TRIGGERS: &[(&str, &str)] = &[
     ),
     ("release_machine", "release_machine_immutable"),
     ("plan", "plan_immutable"),
+    ("preview_result", "preview_result_immutable"),
     ("idempotency_record", "idempotency_record_immutable"),
 ];
 
@@ -85,6 +86,11 @@ const DERIVED: &[(&str, &str, &str)] = &[
         "plan",
         "SELECT id::text AS one, machine_id::text AS other, evidence::text AS text FROM plan",
         "UPDATE plan SET evidence = $3::jsonb WHERE id = $1 AND machine_id = $2",
+    ),
+    (
+        "preview",
+        "SELECT preview_id::text AS one, '' AS other, body::text AS text FROM preview_result",
+        "UPDATE preview_result SET body = $3::jsonb WHERE preview_id = $1 AND $2 = ''",
     ),
     (
         "answer",

@@ -28,6 +28,7 @@ mod node_observation;
 mod operation;
 mod page;
 mod plan;
+mod preview;
 mod principal;
 mod recovery;
 mod release;

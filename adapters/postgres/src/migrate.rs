@@ -109,6 +109,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0012_failures_of_any_plan.sql"),
         published: None,
     },
+    Migration {
+        version: 13,
+        name: "previews",
+        sql: include_str!("../../../migrations/0013_previews.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

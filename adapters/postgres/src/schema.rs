@@ -644,6 +644,27 @@ diesel::table! {
 }
 
 diesel::table! {
+    preview (id) {
+        id -> Text,
+        draft_id -> Text,
+        draft_revision -> Int8,
+        principal_id -> Text,
+        role -> Text,
+        at -> Timestamptz,
+        deadline -> Timestamptz,
+    }
+}
+
+diesel::table! {
+    preview_result (preview_id) {
+        preview_id -> Text,
+        succeeded -> Bool,
+        body -> Jsonb,
+        at -> Timestamptz,
+    }
+}
+
+diesel::table! {
     principal (id) {
         id -> Text,
         kind -> Text,
@@ -1136,6 +1157,9 @@ diesel::joinable!(plan_cancellation -> recovery_epoch (epoch));
 diesel::joinable!(plan_state -> approval (approval_id));
 diesel::joinable!(plan_state -> operation (operation_id));
 diesel::joinable!(plan_state -> plan (plan_id));
+diesel::joinable!(preview -> draft (draft_id));
+diesel::joinable!(preview -> principal (principal_id));
+diesel::joinable!(preview_result -> preview (preview_id));
 diesel::joinable!(profile_pin -> fragment_revision (fragment_revision_id));
 diesel::joinable!(profile_pin -> profile_revision (profile_revision_id));
 diesel::joinable!(profile_revision -> cluster (cluster_id));

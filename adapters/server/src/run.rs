@@ -12,6 +12,7 @@ use bronzeward_engine::ports::Entropy;
 use bronzeward_engine::ports::provider::KeyName;
 use bronzeward_engine::ports::renderer::Renderer;
 use bronzeward_engine::ports::store::{RequestReads, Snapshot, Store};
+use bronzeward_engine::release::preview::Previewer;
 use bronzeward_engine::world::{Db, Process};
 use bronzeward_http::app::{App, CurrentAccess, Served, router};
 use bronzeward_http::cursor::CursorKey;
@@ -169,7 +170,10 @@ async fn start<R: Rules, D: Renderer + 'static>(
     let notifier = Arc::new(Bells::default());
     let worker = crate::publication::worker(config, &db, renderer.as_ref(), &notifier)?;
     // A recovery start runs no job worker; its controller only observes.
-    if let Some(worker) = worker.filter(|_| starting == Starting::Normal) {
+    let worker = worker
+        .filter(|_| starting == Starting::Normal)
+        .map(Arc::new);
+    if let Some(worker) = worker.clone() {
         let stop = shutdown.clone();
         tokio::spawn(async move { worker.run(stop.wait()).await });
     }
@@ -201,6 +205,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
         access: CurrentAccess::new(access(config)?),
         ingestion,
         ingester,
+        previewer: worker.map(Previewer::new),
         renderer,
         notifier,
         cursor_key: CursorKey::new(cursor_key),

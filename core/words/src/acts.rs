@@ -72,6 +72,7 @@ acts! {
     DRAFT_UPDATED = "draft-updated" by Author;
     DRAFT_DISCARDED = "draft-discarded" by Author;
     DRAFT_UPDATE_REFUSED = "draft-update-refused" by Author;
+    PREVIEW_REQUESTED = "preview-requested" by Author | Publisher;
     PUBLICATION_REQUESTED = "publication-requested" by Publisher, wakes(Publication);
     INGESTION_STARTED = "ingestion-started" by Author, humans_only;
     INGESTION_MARKED = "ingestion-marked" by Author, humans_only;

@@ -4,7 +4,7 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_engine::ports::store::LockMode;
 use bronzeward_words::id::{
     ActId, ApprovalId, AttemptId, ClusterId, DraftId, HeadId, IngestionId, MachineId,
-    ObservationId, OperationId, PrincipalId, ReleaseId,
+    ObservationId, OperationId, PreviewId, PrincipalId, ReleaseId,
 };
 
 use crate::pg::session::Session;
@@ -18,6 +18,7 @@ pub(crate) enum Parent {
     /// A row that others lock too. Nobody locks the rows below.
     Locked(RowId),
     Cluster(ClusterId),
+    Preview(PreviewId),
     Release(ReleaseId),
     MachineOfRelease((ReleaseId, MachineId)),
     Start(ObservationId),
@@ -49,6 +50,7 @@ parents! {
     ApprovalId: |id| Self::Locked((Relation::Approval, id.bits())),
     HeadId: |id| Self::Locked((Relation::Head, head_bits(&id))),
     ClusterId: Self::Cluster,
+    PreviewId: Self::Preview,
     ReleaseId: Self::Release,
     (ReleaseId, MachineId): Self::MachineOfRelease,
     ObservationId: Self::Observation,
@@ -78,6 +80,7 @@ impl Parent {
             Self::Null => true,
             Self::Locked(row) => tables.stands(eye, row),
             Self::Cluster(id) => tables.authoring.clusters.get(eye, &id).is_some(),
+            Self::Preview(id) => rows.previews.get(eye, &id).is_some(),
             Self::Release(id) => rows.releases.get(eye, &id).is_some(),
             Self::MachineOfRelease(key) => rows.release_machines.get(eye, &key).is_some(),
             Self::Start(id) => rows.starts.get(eye, &id).is_some(),

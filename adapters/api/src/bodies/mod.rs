@@ -17,6 +17,7 @@ pub mod ingestion;
 pub mod machine;
 pub mod operation;
 pub mod plan;
+pub mod preview;
 pub mod problem;
 pub mod recovery;
 pub mod release;

@@ -33,6 +33,7 @@ table! {
     drift::routes,
     head::routes,
     draft::routes,
+    preview::routes,
     ingestion::routes,
     release::routes,
     plan::routes,

@@ -31,6 +31,7 @@ GET /api/v1/assignments/{}/revisions any .
 GET /api/v1/assignment-revisions/{} any .
 GET /api/v1/drafts any .
 GET /api/v1/drafts/{} any .
+GET /api/v1/previews/{} any .
 GET /api/v1/ingestions any .
 GET /api/v1/ingestions/{} any .
 GET /api/v1/releases any .
@@ -74,6 +75,7 @@ PUT /api/v1/drafts/{}/assignments/{} a m
 DELETE /api/v1/drafts/{}/assignments/{} a m
 POST /api/v1/drafts/{}/discard a m
 POST /api/v1/drafts/{}/renewals a m
+POST /api/v1/drafts/{}/previews a,p m
 POST /api/v1/drafts/{}/publications p m
 POST /api/v1/releases/{}/continuations A h
 POST /api/v1/plans p .
@@ -188,6 +190,7 @@ fn a_recovery_start_serves_probes_and_entry_before_the_entry_and_refuses_plans_a
         of(Start::Normal),
         [
             "UnfreezeMachine",
+            "PreviewDraft",
             "ContinueRelease",
             "CreatePlan",
             "ApprovePlan"

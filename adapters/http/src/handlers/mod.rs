@@ -20,6 +20,7 @@ mod node_observation;
 mod operation;
 mod operation_act;
 mod plan;
+mod preview;
 mod publication;
 mod recovery;
 mod release;
@@ -79,6 +80,8 @@ served! {
     CreateDraft => draft::create,
     DiscardDraft => draft::discard,
     RenewPins => draft::renew,
+    PreviewDraft => preview::create,
+    ReadPreview => preview::read,
     PublishDraft => publication::create,
     ListReleases => release::list,
     ReadRelease => release::read,

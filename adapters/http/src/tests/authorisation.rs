@@ -90,6 +90,7 @@ fn a_recovery_start_serves_what_its_stage_allows() {
                 | routes::ApprovePlan::ID
                 | routes::UnfreezeMachine::ID
                 | routes::ContinueRelease::ID
+                | routes::PreviewDraft::ID
         );
         let normal = entry.then_some(ProblemCode::Conflict);
         assert_eq!(code(each, StartMode::Normal), normal, "{id:?}");

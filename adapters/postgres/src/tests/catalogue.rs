@@ -84,7 +84,7 @@ async fn an_identifier_column_takes_its_own_form_only() {
     let client = support::session(&database).await;
     let prefixes = [
         "cl", "mch", "frv", "prv", "asr", "ibr", "drf", "rel", "dep", "dal", "ep", "pln", "apr",
-        "op", "att", "obs", "idn", "tok", "ing", "act", "req",
+        "op", "att", "obs", "idn", "tok", "ing", "act", "req", "pvw",
     ];
     for prefix in prefixes {
         let own = id(prefix, 3);

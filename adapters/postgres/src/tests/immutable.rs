@@ -7,7 +7,7 @@ use super::support::{self, id};
 use tokio_postgres::Client;
 
 /// Rows of these are inserted and never changed.
-const IMMUTABLE: [&str; 46] = [
+const IMMUTABLE: [&str; 48] = [
     "accounting",
     "act",
     "adoption_record",
@@ -32,6 +32,8 @@ const IMMUTABLE: [&str; 46] = [
     "observation_start",
     "plan",
     "plan_cancellation",
+    "preview",
+    "preview_result",
     "profile_pin",
     "profile_revision",
     "provenance",

@@ -5,6 +5,7 @@
 //! refuses one that starts from another Applied.
 
 pub mod approval;
+pub(crate) mod composition;
 pub mod evidence;
 pub(crate) mod hold;
 mod mode;

@@ -5,26 +5,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bronzeward_core::head::{AssignmentContent, composition_order};
-use bronzeward_machineconfig::changes::reason::{
-    Composition, Differing, Selected, TextId, differing,
-};
+use bronzeward_machineconfig::changes::reason::{Composition, Differing, TextId, differing};
 use bronzeward_machineconfig::changes::values::{Stored, names, referred};
 use bronzeward_machineconfig::secret::reference::{Declarations, Version};
+use bronzeward_words::PlanKind;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::{
-    ClusterId, FragmentRevisionId, MachineId, ProfileRevisionId, ReleaseId,
-};
-use bronzeward_words::name::Name;
+use bronzeward_words::id::{ClusterId, MachineId, ReleaseId};
 use bronzeward_words::talos::Contract;
 
+use super::composition::composed;
 use crate::ports::store::{
-    FragmentRevisionRow, PlannedMachine, ReferenceFilter, ReferenceRow, ReleaseSourceRow,
-    SourcesOf, StoreError, StoreReads,
+    PlannedMachine, ReferenceFilter, ReferenceRow, SourcesOf, StoreError, StoreReads,
 };
 use crate::rows::MachineRow;
-use bronzeward_words::id::RevisionId;
-use bronzeward_words::{HeadKind, PlanKind};
 
 /// A sanitized text with what it declares.
 #[derive(Clone)]
@@ -47,7 +40,8 @@ pub struct Sides {
     /// None: a plan that takes what the machine runs as Applied.
     pub applied: Option<(ReleaseId, ConfigDigest)>,
     pub before: Before,
-    pub to: ReleaseId,
+    /// None in a preview.
+    pub to: Option<ReleaseId>,
     /// The plan's release for the machine, redacted; none where that was withheld.
     pub output: Option<String>,
     /// Both say the same, byte for byte in the machinery's form.
@@ -61,6 +55,17 @@ pub struct Sides {
     pub texts: BTreeMap<TextId, SourceText>,
 }
 
+/// A machine's configuration in a release or a preview.
+#[derive(Clone)]
+pub(crate) struct Compiled {
+    pub release: Option<ReleaseId>,
+    pub digest: ConfigDigest,
+    /// Redacted; none where that was withheld.
+    pub review: Option<String>,
+    pub composition: Composition,
+    pub contract: Contract,
+}
+
 /// Reads the sides of a plan; none where its creation will be refused anyway.
 pub async fn read<S: StoreReads>(
     snapshot: &mut S,
@@ -71,32 +76,62 @@ pub async fn read<S: StoreReads>(
     let Some(row) = snapshot.read(machine).await? else {
         return Ok(None);
     };
-    let Some(release) = snapshot.planned_release(to, machine).await? else {
+    match released(snapshot, to, machine).await? {
+        Some(after) => towards(snapshot, &row, after, kind).await,
+        None => Ok(None),
+    }
+}
+
+async fn released<S: StoreReads>(
+    snapshot: &mut S,
+    id: ReleaseId,
+    machine: MachineId,
+) -> Result<Option<Compiled>, StoreError> {
+    let Some(release) = snapshot.planned_release(id, machine).await? else {
         return Ok(None);
     };
-    let Some(planned) = release.machine else {
+    let Some(PlannedMachine { facts, review, .. }) = release.machine else {
         return Ok(None);
     };
-    let after = composed(snapshot, to, &planned).await?;
-    let Some(mut known) = known(snapshot, &row, (to, &planned, &after), kind).await? else {
+    let heads = match facts.assignment {
+        Some(_) => snapshot.find(&SourcesOf(id)).await?,
+        None => Vec::new(),
+    };
+    Ok(Some(Compiled {
+        release: Some(id),
+        digest: facts.artifact_digest,
+        review,
+        composition: composed(snapshot, &heads, facts.import_base, facts.assignment).await?,
+        contract: release.renderer.contract,
+    }))
+}
+
+/// The sides of a plan of this kind that leads to `after`.
+pub(crate) async fn towards<S: StoreReads>(
+    snapshot: &mut S,
+    row: &MachineRow,
+    after: Compiled,
+    kind: PlanKind,
+) -> Result<Option<Sides>, StoreError> {
+    let Some(mut known) = known(snapshot, row, &after, kind).await? else {
         return Ok(None);
     };
-    let differing = differing(&known.composition, &after);
+    let differing = differing(&known.composition, &after.composition);
     let texts = match differing.len() {
         0 | 1 => BTreeMap::new(),
         _ => texts(snapshot, &differing).await?,
     };
-    let output = planned.review.as_deref();
+    let output = after.review.as_deref();
     let references = references(snapshot, row.cluster, &mut known.before, output).await?;
     Ok(Some(Sides {
         references,
-        equal: known.digest == planned.facts.artifact_digest,
+        equal: known.digest == after.digest,
         applied: known.applied,
         before: known.before,
         rewritten: known.rewritten,
-        to,
-        output: planned.review,
-        contract: release.renderer.contract,
+        to: after.release,
+        output: after.review,
+        contract: after.contract,
         differing,
         texts,
     }))
@@ -115,37 +150,32 @@ struct Known {
 async fn known<S: StoreReads>(
     snapshot: &mut S,
     row: &MachineRow,
-    (to, planned, after): (ReleaseId, &PlannedMachine, &Composition),
+    after: &Compiled,
     kind: PlanKind,
 ) -> Result<Option<Known>, StoreError> {
     if !kind.sends() {
-        let digest = planned.facts.import_base_digest;
-        let known = imported(snapshot, planned, after, digest).await?;
-        return Ok(Some(known));
+        return imported(snapshot, after, None).await.map(Some);
     }
     let Some(applied) = row.state.applied else {
         return Ok(None);
     };
     let digest = ConfigDigest::from_bytes(applied.digest);
-    let (from, composition) = if applied.release == to {
-        (planned.clone(), after.clone())
-    } else {
-        let release = snapshot.planned_release(applied.release, row.id).await?;
-        let Some(from) = release.and_then(|release| release.machine) else {
-            return Ok(None);
-        };
-        let composition = composed(snapshot, applied.release, &from).await?;
-        (from, composition)
+    let from = match after.release == Some(applied.release) {
+        true => Some(after.clone()),
+        false => released(snapshot, applied.release, row.id).await?,
     };
-    let known = match from.facts.artifact_digest == digest {
+    let Some(from) = from else {
+        return Ok(None);
+    };
+    let known = match from.digest == digest {
         true => Known {
             applied: None,
             digest,
             before: Before::Released(from.review),
-            composition,
+            composition: from.composition,
             rewritten: None,
         },
-        false => imported(snapshot, &from, &composition, digest).await?,
+        false => imported(snapshot, &from, Some(digest)).await?,
     };
     Ok(Some(Known {
         applied: Some((applied.release, digest)),
@@ -156,12 +186,13 @@ async fn known<S: StoreReads>(
 /// The configuration that a release was compiled on, without the release's fragments.
 async fn imported<S: StoreReads>(
     snapshot: &mut S,
-    of: &PlannedMachine,
-    composition: &Composition,
-    digest: ConfigDigest,
+    of: &Compiled,
+    applied: Option<ConfigDigest>,
 ) -> Result<Known, StoreError> {
+    let composition = &of.composition;
     let base = snapshot.read(composition.base).await?;
     let base = base.ok_or(StoreError::Fault)?;
+    let digest = applied.unwrap_or(ConfigDigest::from_bytes(base.configuration_digest));
     let encoded = base.canonical_digest.map(ConfigDigest::from_bytes);
     let file = SourceText {
         document: base.document,
@@ -179,7 +210,7 @@ async fn imported<S: StoreReads>(
             loose: encoded.is_none(),
         },
     };
-    let own = own.map(|_| of.facts.artifact_digest);
+    let own = own.map(|_| of.digest);
     Ok(Known {
         applied: None,
         digest: encoded.or(own).unwrap_or(digest),
@@ -192,99 +223,6 @@ async fn imported<S: StoreReads>(
         },
         rewritten: (encoded.or(own) != Some(digest)).then_some(file),
     })
-}
-
-/// What a release's configuration of a machine was composed of.
-async fn composed<S: StoreReads>(
-    snapshot: &mut S,
-    release: ReleaseId,
-    machine: &PlannedMachine,
-) -> Result<Composition, StoreError> {
-    let mut composition = Composition {
-        base: machine.facts.import_base,
-        fragments: Vec::new(),
-        profiles: BTreeMap::new(),
-        assignment: machine.facts.assignment,
-    };
-    let Some(assignment) = machine.facts.assignment else {
-        return Ok(composition);
-    };
-    let assignments = BTreeSet::from([assignment]);
-    let rows = snapshot.find(&assignments).await?;
-    let content = rows.into_iter().next().ok_or(StoreError::Fault)?.content;
-    let heads = snapshot.find(&SourcesOf(release)).await?;
-    for name in &content.profiles {
-        if let Some(RevisionId::Profile(revision)) = at(&heads, HeadKind::Profile, name) {
-            composition.profiles.insert(name.clone(), revision);
-        }
-    }
-    let ids: BTreeSet<_> = composition.profiles.values().copied().collect();
-    let profiles = snapshot.find(&ids).await?;
-    let pins: BTreeMap<ProfileRevisionId, Vec<FragmentRevisionId>> = profiles
-        .into_iter()
-        .map(|row| (row.id, row.content.fragments))
-        .collect();
-    let own = content.fragments.values().flatten();
-    let own = own.filter_map(|name| match at(&heads, HeadKind::Fragment, name) {
-        Some(RevisionId::Fragment(revision)) => Some(revision),
-        _ => None,
-    });
-    let ids: BTreeSet<_> = pins.values().flatten().copied().chain(own).collect();
-    let rows = snapshot.find(&ids).await?;
-    composition.fragments = selected(&content, &composition.profiles, &pins, &rows);
-    Ok(composition)
-}
-
-/// The revision of a head as a release left it.
-fn at(heads: &[ReleaseSourceRow], kind: HeadKind, name: &Name) -> Option<RevisionId> {
-    let mut heads = heads.iter();
-    let head = heads.find(|head| head.kind == kind && head.subject == name.as_str());
-    head?.revision
-}
-
-fn selected(
-    content: &AssignmentContent,
-    profiles: &BTreeMap<Name, ProfileRevisionId>,
-    pins: &BTreeMap<ProfileRevisionId, Vec<FragmentRevisionId>>,
-    rows: &[FragmentRevisionRow],
-) -> Vec<Selected> {
-    let rows: BTreeMap<FragmentRevisionId, &FragmentRevisionRow> =
-        rows.iter().map(|row| (row.id, row)).collect();
-    let mut by = BTreeMap::new();
-    let mut pinned = Vec::new();
-    for name in &content.profiles {
-        let own = profiles.get(name).and_then(|revision| pins.get(revision));
-        let own = own.into_iter().flatten();
-        let own = own.filter_map(|pin| Some((rows.get(pin)?.layer, *pin)));
-        let own: Vec<_> = own.collect();
-        for (_, pin) in &own {
-            by.entry(*pin).or_insert_with(|| name.clone());
-        }
-        pinned.push(own);
-    }
-    let mut chosen = BTreeMap::new();
-    for (layer, names) in &content.fragments {
-        // A name stands for one revision: the pins of it may be others.
-        let of = |name: &Name| {
-            let own = rows
-                .values()
-                .filter(|row| row.name == *name && !by.contains_key(&row.id));
-            own.map(|row| row.id).next()
-        };
-        chosen.insert(*layer, names.iter().filter_map(of).collect());
-    }
-    let mut seen = BTreeSet::new();
-    let order = composition_order(&pinned, &chosen).into_iter();
-    let order = order.filter(|placed| seen.insert(placed.revision));
-    let selected = order.filter_map(|placed| {
-        Some(Selected {
-            name: rows.get(&placed.revision)?.name.clone(),
-            layer: placed.layer,
-            revision: placed.revision,
-            profile: by.get(&placed.revision).cloned(),
-        })
-    });
-    selected.collect()
 }
 
 async fn texts<S: StoreReads>(

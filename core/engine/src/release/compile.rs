@@ -7,16 +7,34 @@ use bronzeward_machineconfig::compose::{Input, Job, Kubernetes, Output, Report, 
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Platform;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::talos::MachineType;
+use bronzeward_words::talos::{Contract, MachineType};
 
 use super::pins::Pinnings;
-use super::readings::Reading;
 use super::snapshot::{CoveredMachine, Snapshot, Text, fault};
 use super::together::in_order;
 use super::{Stop, Worker, refusal};
 use crate::decide::{Undecided, decide};
 use crate::ports::renderer::{Machinery, Renderer};
 use crate::world::World;
+
+/// What a machine is compiled for.
+#[derive(Clone, Copy)]
+pub(crate) struct Target {
+    /// The minor that the node runs, or ran when it last answered.
+    pub minor: Contract,
+    /// Whether it ever answered: then it is installed.
+    pub installed: bool,
+}
+
+impl Target {
+    /// A node that was never seen counts as one of its cluster's contract.
+    pub fn of(seen: Option<Contract>, cluster: Contract) -> Self {
+        Self {
+            minor: seen.unwrap_or(cluster),
+            installed: seen.is_some(),
+        }
+    }
+}
 
 /// One machine's configuration on its way to its encryption. It has no Debug.
 pub(crate) struct CompiledMachine {
@@ -31,11 +49,11 @@ pub(crate) struct CompiledMachine {
 pub(crate) async fn machines<W: World>(
     worker: &Worker<W>,
     snapshot: &Snapshot,
-    readings: &[Reading],
+    targets: &[Target],
     pinned: &Pinnings,
 ) -> Result<Vec<CompiledMachine>, Stop> {
-    let of = snapshot.machines.iter().zip(readings);
-    let work = of.map(|(machine, reading)| one(worker, snapshot, pinned, machine, reading));
+    let of = snapshot.machines.iter().zip(targets);
+    let work = of.map(|(machine, target)| one(worker, snapshot, pinned, machine, target));
     let compiled = in_order(work.collect()).await?;
     let versions = compiled
         .iter()
@@ -69,13 +87,13 @@ async fn one<W: World>(
     snapshot: &Snapshot,
     pinned: &Pinnings,
     machine: &CoveredMachine,
-    reading: &Reading,
+    target: &Target,
 ) -> Result<CompiledMachine, Stop> {
-    let own = worker.renderer.of(reading.minor);
+    let own = worker.renderer.of(target.minor);
     let renderer = own.as_ref().unwrap_or(&worker.renderer);
     let machinery = renderer.describe().await.map_err(|_| silent())?;
     let checksum = built(&machinery)?;
-    let input = input(snapshot, pinned, machine, reading)?;
+    let input = input(snapshot, pinned, machine, target)?;
     let mut job = Job::new(worker.db.rules(), input);
     let db = worker.db.clone();
     let output = decide(&mut job, renderer, move || db.mint_bits()).await;
@@ -114,7 +132,7 @@ fn input(
     snapshot: &Snapshot,
     pinned: &Pinnings,
     machine: &CoveredMachine,
-    reading: &Reading,
+    target: &Target,
 ) -> Result<Input, Stop> {
     let text = |position: usize| {
         let source = machine.source(position).ok_or_else(fault)?;
@@ -123,7 +141,7 @@ fn input(
     let fragments = 1..=machine.fragments.len();
     Ok(Input {
         cluster: snapshot.cluster.id,
-        mode: match reading.installed {
+        mode: match target.installed {
             true => installed(machine.row.platform),
             false => machine.row.platform,
         },
@@ -163,6 +181,6 @@ fn supported(machine: &CoveredMachine, kubernetes: Kubernetes) -> Result<String,
         .naming("cause", cause))
 }
 
-fn silent() -> Problem {
+pub(super) fn silent() -> Problem {
     Problem::internal("The renderer gave no answer. Nothing was committed.")
 }

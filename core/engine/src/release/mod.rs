@@ -9,6 +9,7 @@ mod compile;
 pub mod continuation;
 pub mod job;
 mod pins;
+pub mod preview;
 mod readings;
 pub(crate) mod refusal;
 pub mod request;
@@ -167,10 +168,11 @@ impl<W: World> Worker<W> {
 
     /// One publication, from its snapshot to its commit.
     async fn pass(&self, owned: &Owned) -> Result<bronzeward_words::id::ReleaseId, Stop> {
-        let mut snapshot = snapshot::take(&self.db, owned).await?;
+        let mut snapshot = snapshot::take(&self.db, owned.bound).await?;
         let evidence = readings::of_machines(self, owned, &mut snapshot).await?;
         let pinned = pins::read(self, &snapshot).await?;
-        let compiled = compile::machines(self, &snapshot, &evidence, &pinned).await?;
+        let targets: Vec<_> = evidence.iter().map(|reading| reading.target).collect();
+        let compiled = compile::machines(self, &snapshot, &targets, &pinned).await?;
         let sealed = seal::machines(self, &compiled).await?;
         let unit = unit::unit(self, owned, &snapshot, &evidence, pinned, compiled, sealed)?;
         commit::t3(self, owned, &snapshot, &evidence, &unit).await

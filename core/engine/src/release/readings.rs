@@ -13,6 +13,7 @@ use bronzeward_words::id::MachineId;
 use bronzeward_words::rules::{Rule, Rules as _};
 use bronzeward_words::talos::Contract;
 
+use super::compile::Target;
 use super::job::Owned;
 use super::snapshot::{CoveredMachine, Snapshot};
 use super::together::in_order;
@@ -27,12 +28,9 @@ use crate::world::World;
 /// A covered machine's reading, and what follows from it for its configuration.
 pub(crate) struct Reading {
     pub observation: Observation,
-    /// The minor that the node runs, or ran when it last answered.
-    pub minor: Contract,
+    pub target: Target,
     /// Whether the node answered this publication.
     pub observed: bool,
-    /// Whether it ever did: then it is installed.
-    pub installed: bool,
 }
 
 /// One fresh observation per covered machine, in the machines' order. All of them are judged
@@ -68,7 +66,8 @@ pub(crate) async fn of_machines<W: World>(
             PublicationReading::Runs(minor) => Some(minor),
             PublicationReading::Silent => last_minor(worker, id).await?,
         };
-        let minor = last.unwrap_or(snapshot.contract);
+        let target = Target::of(last, snapshot.contract);
+        let minor = target.minor;
         if rules.holds(
             Rule::PublicationVersion,
             worker.renderer.of(minor).is_some(),
@@ -76,15 +75,13 @@ pub(crate) async fn of_machines<W: World>(
             snapshot.machines.push(machine);
             readings.push(Reading {
                 observation,
-                minor,
+                target,
                 observed: matches!(said, PublicationReading::Runs(_)),
-                installed: last.is_some(),
             });
             continue;
         }
         let problem = refusal::evidence(&observation, PublicationRefusal::Version { seen: minor });
-        // What the draft itself says of the machine would be lost.
-        if machine.covered.from_draft || snapshot.assignment_changed.contains(&id) {
+        if !snapshot.can_leave_out(&machine) {
             return Err(problem.into());
         }
         snapshot.left_out.push(LeftOut { machine: id, minor });
@@ -97,7 +94,7 @@ pub(crate) async fn of_machines<W: World>(
 }
 
 /// The minor that a machine was last seen to run.
-async fn last_minor<W: World>(
+pub(super) async fn last_minor<W: World>(
     worker: &Worker<W>,
     machine: MachineId,
 ) -> Result<Option<Contract>, Stop> {

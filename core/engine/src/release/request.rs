@@ -91,7 +91,7 @@ impl<W: World> Requests<'_, W> {
 }
 
 /// Whether a draft held FOR UPDATE can be published at the revision the request saw.
-fn publishable<R: Rules>(
+pub(super) fn publishable<R: Rules>(
     rules: &R,
     draft: &DraftRow,
     if_match: Option<&Etag>,

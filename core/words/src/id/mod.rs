@@ -51,6 +51,7 @@ kinds! {
     AssignmentRevision AssignmentRevisionId "asr",
     ImportBaseRevision ImportBaseRevisionId "ibr",
     Draft DraftId "drf",
+    Preview PreviewId "pvw",
     Release ReleaseId "rel",
     Dependency DependencyId "dep",
     DependencyAlert DependencyAlertId "dal",

@@ -9,6 +9,7 @@ mod job;
 mod node_observation;
 mod operation;
 mod plan;
+mod preview;
 mod recovery;
 mod release;
 mod release_check;
@@ -24,12 +25,13 @@ use bronzeward_core::node_observation::{Observation, Started};
 use bronzeward_engine::ports::store::{
     AnnouncementRow, CheckRecord, Dependency, DependencyRow, EntryRow, Frozen, NewAccounting,
     NewAdoption, NewApprovalRevocation, NewCancellation, NewContinuation, NewDecommission,
-    NewScopeAccounting, NewScopeMark, NewScopeRelease, RecoveryExit, ReleaseSourceRow,
+    NewScopeAccounting, NewScopeMark, NewScopeRelease, PreviewResultRow, PreviewRow, RecoveryExit,
+    ReleaseSourceRow,
 };
 use bronzeward_engine::rows::PlanStateRow;
 use bronzeward_words::id::{
     ActId, ApprovalId, AttemptId, DependencyAlertId, DependencyId, EpochId, HeadId, MachineId,
-    ObservationId, OperationId, PlanId, ReleaseId,
+    ObservationId, OperationId, PlanId, PreviewId, ReleaseId,
 };
 use dependency::Numbered;
 
@@ -64,6 +66,8 @@ tables! {
         alerts: i64 => Alerted,
         alert_numbers: DependencyAlertId => Numbered,
         monitor: () => Progress,
+        previews: PreviewId => PreviewRow,
+        preview_results: PreviewId => PreviewResultRow,
         releases: ReleaseId => Release,
         release_machines: (ReleaseId, MachineId) => MachineOfRelease,
         release_sources: (ReleaseId, HeadId) => ReleaseSourceRow,

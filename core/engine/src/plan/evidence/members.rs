@@ -4,7 +4,7 @@ use bronzeward_core::problem::Member;
 use bronzeward_machineconfig::changes::Leaf;
 use bronzeward_machineconfig::changes::effect::Effect;
 use bronzeward_machineconfig::changes::reason::Reason;
-use bronzeward_words::id::ImportBaseRevisionId;
+use bronzeward_words::id::{ImportBaseRevisionId, MachineId};
 
 use super::{Difference, Told};
 use crate::ports::store::{PlannedMachine, PlannedRelease};
@@ -46,6 +46,19 @@ pub fn of_adoption(
     with_validation(members, release, machine)
 }
 
+/// What a preview says of one machine.
+pub fn of_preview(machine: MachineId, difference: &Difference) -> Member {
+    let changes = difference.shown.iter().flat_map(|shown| &shown.changes);
+    let mut members = vec![
+        ("machine", Member::text(machine)),
+        ("changes", Member::List(changes.map(told).collect())),
+        ("withheld", Member::Bool(difference.shown.is_none())),
+    ];
+    let suggested = crate::plan::mode::suggested(difference);
+    members.extend(suggested.map(|mode| ("suggestedMode", Member::text(mode))));
+    object(members)
+}
+
 fn changes_nothing(difference: &Difference) -> bool {
     let shown = difference.shown.as_ref();
     shown.is_some_and(|shown| shown.unified.is_empty())
@@ -64,7 +77,8 @@ fn object(members: Members) -> Member {
 
 fn compared_members(difference: &Difference) -> Members {
     let from = difference.from.map_or(Member::Null, Member::text);
-    let mut diff = vec![("from", from), ("to", Member::text(difference.to))];
+    let to = difference.to.map_or(Member::Null, Member::text);
+    let mut diff = vec![("from", from), ("to", to)];
     if difference.rewritten {
         diff.push(("rewritten", Member::Bool(true)));
     }

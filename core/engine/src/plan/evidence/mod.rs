@@ -24,7 +24,7 @@ use bronzeward_words::rules::Rules;
 
 use crate::plan::sides::{Before, Sides, SourceText};
 use crate::ports::renderer::{RenderError, Renderer};
-pub use members::{of_adoption, of_application};
+pub use members::{of_adoption, of_application, of_preview};
 
 /// Why there is no evidence to show now; a retry may find it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,7 +42,8 @@ pub struct Told {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Difference {
     pub from: Option<ReleaseId>,
-    pub to: ReleaseId,
+    /// None in a preview.
+    pub to: Option<ReleaseId>,
     /// None where a side has no redacted form.
     pub shown: Option<Shown>,
     /// The file is written anew beside what changes.
@@ -157,10 +158,11 @@ fn unified(sides: &Sides, before: &str, after: &str) -> String {
         Some((from, _)) => from.to_string(),
         None => "imported".to_owned(),
     };
+    let to = sides.to.map_or("preview".to_owned(), |to| to.to_string());
     similar::TextDiff::from_lines(before, after)
         .unified_diff()
         .context_radius(3)
-        .header(&from, &sides.to.to_string())
+        .header(&from, &to)
         .to_string()
 }
 

@@ -20,7 +20,7 @@ use bronzeward_machineconfig::secret::sanitized::Sanitized;
 use bronzeward_words::id::{
     ActId, ApprovalId, AssignmentRevisionId, ClusterId, DependencyAlertId, DependencyId, DraftId,
     FragmentRevisionId, HeadId, ImportBaseRevisionId, IngestionId, MachineId, ObservationId,
-    OperationId, PlanId, PrincipalId, ProfileRevisionId, ReleaseId, RevisionId, TokenId,
+    OperationId, PlanId, PreviewId, PrincipalId, ProfileRevisionId, ReleaseId, RevisionId, TokenId,
 };
 use bronzeward_words::name::MachineName;
 
@@ -40,12 +40,12 @@ use crate::ports::store::{
     NewReferences, NewRelease, NewScopeAccounting, NewScopeMark, NewScopeRelease,
     NewServiceIdentity, NewUnfreeze, ObservationReads, ObservationsOf, ObservedAfter,
     OperationChange, OperationFilter, OperationOf, OperationReads, PlanChange, PlanFilter,
-    PlanReads, PlanRecord, PlanRow, PrincipalBy, ProfileRevisionRow, ProvenanceOf, ProvenanceRow,
-    Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter, ReferenceRow,
-    ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf, RequestKey,
-    RequestReads, ResponseRecord, RevisionsOf, RevokedAt, Save, ScopeAccountingOf, ScopeIn, Seed,
-    Set, SightingsOf, SourceReads, SourcesOf, StandingReads, TheMonitor, TimelineReads,
-    TimelineWrites, TokenReads, Unended, VersionsOf,
+    PlanReads, PlanRecord, PlanRow, PreviewResultRow, PreviewRow, PrincipalBy, ProfileRevisionRow,
+    ProvenanceOf, ProvenanceRow, Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter,
+    ReferenceRow, ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf,
+    RequestKey, RequestReads, ResponseRecord, ResultOf, RevisionsOf, RevokedAt, Save,
+    ScopeAccountingOf, ScopeIn, Seed, Set, SightingsOf, SourceReads, SourcesOf, StandingReads,
+    TheMonitor, TimelineReads, TimelineWrites, TokenReads, Unended, VersionsOf,
 };
 use crate::rows::{
     AppliedRow, ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow,
@@ -85,6 +85,8 @@ pub trait StoreReads:
     + Find<BTreeSet<IngestionId>, ClaimRow>
     + Find<LiveClaims, IngestionId>
     + List<ClaimFilter, IngestionId, (ClaimRow, Option<OperationId>)>
+    + Read<PreviewId, PreviewRow>
+    + Read<ResultOf, PreviewResultRow>
     + Read<ReleaseId, ReleaseRow>
     + Read<BoundDraft, ReleaseRow>
     + List<ReleasesOf, ReleaseId, ReleaseRow>
@@ -173,6 +175,8 @@ pub trait StoreWrites:
     + Lock<IngestionId, ClaimRow>
     + Insert<NewClaim>
     + Save<IngestionId, ClaimChange>
+    + Insert<PreviewRow>
+    + Insert<PreviewResultRow>
     + InsertWith<NewRelease, DbTime>
     + Insert<NewContinuation>
     + Lock<DependencyId, DependencyRow>

@@ -124,7 +124,7 @@ impl<W: World> Commit<'_, W> {
             epoch: fence.epoch,
             generation: fence.generation,
             identity: &identity(row),
-            contract: reading.minor,
+            contract: reading.target.minor,
             access_path: &format!("access/talos/{}", self.snapshot.cluster.id),
             endpoint: row.endpoint,
             endpoint_changed,

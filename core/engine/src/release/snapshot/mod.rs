@@ -12,7 +12,9 @@ use bronzeward_core::head::{
 };
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::scope::ScopeState;
-use bronzeward_core::release::{Candidate, Covered, StatusRow, coverage, unchanged_heads};
+use bronzeward_core::release::{
+    BoundDraft, Candidate, Covered, StatusRow, coverage, unchanged_heads,
+};
 use bronzeward_core::revision::{Etag, Revision};
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_machineconfig::secret::generation::GenerationPath;
@@ -24,7 +26,6 @@ use bronzeward_words::id::{
 use bronzeward_words::rules::{Rule, Rules as _};
 use bronzeward_words::talos::Contract;
 
-use super::job::Owned;
 use super::{Stop, refusal};
 use crate::ports::store::{
     ClusterRow, EntriesOf, EntryKind, EntryOfDraft, Find, LeftOut, List, MachineFilter, NewHead,
@@ -93,10 +94,17 @@ pub(crate) struct Snapshot {
     pub sources: Vec<ReleaseSourceRow>,
 }
 
+impl Snapshot {
+    /// Not where what the draft itself says of the machine would be lost.
+    pub fn can_leave_out(&self, machine: &CoveredMachine) -> bool {
+        !machine.covered.from_draft && !self.assignment_changed.contains(&machine.row.id)
+    }
+}
+
 /// Reads it all in one snapshot and closes that.
-pub(crate) async fn take<W: World>(db: &Db<W>, owned: &Owned) -> Result<Snapshot, Stop> {
+pub(crate) async fn take<W: World>(db: &Db<W>, bound: BoundDraft) -> Result<Snapshot, Stop> {
     let mut reads = db.store().snapshot().await?;
-    let taken = read::<W>(db, &mut reads, owned).await;
+    let taken = read::<W>(db, &mut reads, bound).await;
     reads.close().await;
     taken
 }
@@ -104,11 +112,11 @@ pub(crate) async fn take<W: World>(db: &Db<W>, owned: &Owned) -> Result<Snapshot
 async fn read<W: World>(
     db: &Db<W>,
     reads: &mut RawSnapshot<W>,
-    owned: &Owned,
+    bound: BoundDraft,
 ) -> Result<Snapshot, Stop> {
     let rules = db.rules();
-    let draft = reads.read(owned.bound.draft).await?.ok_or_else(fault)?;
-    if draft.state != DraftStateRow::Open || draft.etag.revision != owned.bound.revision {
+    let draft = reads.read(bound.draft).await?.ok_or_else(fault)?;
+    if draft.state != DraftStateRow::Open || draft.etag.revision != bound.revision {
         return Err(refusal::draft_moved(draft.id).into());
     }
     let cluster = reads.read(draft.cluster).await?.ok_or_else(fault)?;

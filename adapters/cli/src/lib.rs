@@ -2,8 +2,10 @@
 
 mod change;
 mod commands;
+mod convert;
 mod drafting;
 mod failure;
+mod folder;
 mod follow;
 mod home;
 mod out;

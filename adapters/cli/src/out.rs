@@ -230,7 +230,7 @@ pub fn harmless(text: &str) -> String {
     text.replace(steers, "\u{fffd}")
 }
 
-fn markdown(cell: &str) -> String {
+pub fn markdown(cell: &str) -> String {
     let special = ['\\', '|', '<', '[', '*', '`', '&'];
     let escaped = special.iter().fold(cell.to_owned(), |text, c| {
         text.replace(*c, &format!("\\{c}"))

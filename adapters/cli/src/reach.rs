@@ -100,6 +100,11 @@ reach! {
     "context remove": ;
     "context accept-restore": ReadRecovery;
     "server": ReadServer, ReadOpenApi, Liveness, Readiness;
+    "diff": CreateDraft, PreviewDraft, ReadPreview;
+    "apply": PutDraftFragment, PublishDraft;
+    "export": ReadFragmentRevision;
+    "convert talhelper": ;
+    "convert topf": ;
     "completion": ;
     "man": ;
 }

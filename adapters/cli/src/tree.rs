@@ -5,7 +5,9 @@ use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::ArgValueCandidates;
 
 use crate::commands::*;
+use crate::convert::Convert;
 use crate::failure::{Done, Exit};
+use crate::folder::{apply::Apply, diff::Diff, export::Export};
 use crate::session::{Options, Session};
 
 const START: &str = "\
@@ -34,6 +36,15 @@ enum Command {
     Why(common::OneMachine),
     /// Change a fragment in your editor; it goes into your draft
     Edit(edit::Edit),
+    /// Write a cluster's fragments, and which machine uses which, into a folder
+    Export(Export),
+    /// Compare a folder with what is published
+    Diff(Diff),
+    /// Put a folder into a draft; nothing is sent to a machine
+    Apply(Apply),
+    /// Make a folder from the patches of talhelper or topf
+    #[command(subcommand)]
+    Convert(Convert),
     /// List the changes that wait for approval, or show one
     Review(approve::Review),
     /// Show a change and approve its plans
@@ -127,7 +138,7 @@ impl Line {
     pub fn run(self) -> Done {
         let s = match self.command {
             // These need no context, or make one.
-            Command::Login(_) | Command::Completion(_) | Command::Man(_) => {
+            Command::Login(_) | Command::Convert(_) | Command::Completion(_) | Command::Man(_) => {
                 Session::of(self.options, String::new(), Default::default())
             }
             _ => Session::open(self.options),
@@ -153,6 +164,10 @@ impl Command {
             Self::Status(command) => command.run(s),
             Self::Why(command) => why::run(s, &command.find(s)?),
             Self::Edit(command) => command.run(s, None),
+            Self::Export(command) => command.run(s),
+            Self::Diff(command) => command.run(s),
+            Self::Apply(command) => command.run(s),
+            Self::Convert(command) => command.run(s),
             Self::Review(command) => command.run(s),
             Self::Approve(command) => command.run(s),
             Self::Wait(command) => operation::wait(s, &command),

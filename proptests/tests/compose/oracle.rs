@@ -4,13 +4,16 @@
 //! does not look for.
 
 use std::collections::BTreeSet;
+use std::sync::OnceLock;
 
+use aho_corasick::{AhoCorasick, AhoCorasickKind};
 use bronzeward_machineconfig::secret::{Scalar, Value, base64};
 
 /// What a case's value may look like where it should not be.
 pub struct Oracle {
     /// Each form with the name of its kind.
     forms: Vec<(&'static str, String)>,
+    searcher: OnceLock<AhoCorasick>,
 }
 
 const WINDOW: usize = 12;
@@ -23,7 +26,10 @@ impl Oracle {
         placed: &[String],
         open: &[&str],
     ) -> Oracle {
-        let mut oracle = Oracle { forms: Vec::new() };
+        let mut oracle = Oracle {
+            forms: Vec::new(),
+            searcher: OnceLock::new(),
+        };
         for value in values {
             match value {
                 Value::Scalar(scalar) => oracle.add(scalar, placed, open),
@@ -60,13 +66,12 @@ impl Oracle {
         if let Some(prefix) = text.get(..7) {
             self.forms.push(("prefix", format!("{prefix}...")));
         }
-        let windows: BTreeSet<String> = (0..text.len())
-            .filter_map(|at| text.get(at..at + WINDOW))
-            .filter(|window| !open.iter().any(|open| open.contains(window)))
-            .map(str::to_string)
-            .collect();
+        let windows = (0..text.len()).filter_map(|at| text.get(at..at + WINDOW));
+        let windows: Vec<&str> = windows.collect();
+        let shown = found(&searcher(&windows), &open.join("\0"));
+        let hidden = (0..windows.len()).filter(|index| !shown.contains(index));
         self.forms
-            .extend(windows.into_iter().map(|window| ("window", window)));
+            .extend(hidden.map(|index| ("window", windows[index].to_string())));
     }
 
     /// An integer or boolean is no text of its own: only `key: value` shows it, where no
@@ -82,18 +87,32 @@ impl Oracle {
 
     /// The kinds of forms that a text shows.
     pub fn leaks(&self, text: &str) -> Vec<&'static str> {
-        let ended = format!("{text}\n");
-        let found = self
-            .forms
-            .iter()
-            .filter(|(_, form)| ended.contains(form.as_str()));
-        let kinds: BTreeSet<&'static str> = found.map(|(kind, _)| *kind).collect();
+        let forms = self.forms.iter().map(|(_, form)| form);
+        let searcher = self.searcher.get_or_init(|| searcher(forms));
+        let found = found(searcher, &format!("{text}\n")).into_iter();
+        let kinds: BTreeSet<&'static str> = found.map(|index| self.forms[index].0).collect();
         kinds.into_iter().collect()
     }
 
     pub fn first_form(&self) -> Option<&str> {
         self.forms.first().map(|(_, form)| form.as_str())
     }
+}
+
+fn searcher(forms: impl IntoIterator<Item: AsRef<[u8]>>) -> AhoCorasick {
+    // The kind that is quickest to build: each searches a few texts.
+    let kind = Some(AhoCorasickKind::NoncontiguousNFA);
+    let built = AhoCorasick::builder()
+        .kind(kind)
+        .prefilter(false)
+        .build(forms);
+    built.expect("the forms of a case")
+}
+
+/// The positions, among the searcher's forms, of those in a text.
+fn found(searcher: &AhoCorasick, text: &str) -> BTreeSet<usize> {
+    let hits = searcher.find_overlapping_iter(text);
+    hits.map(|hit| hit.pattern().as_usize()).collect()
 }
 
 fn yaml_escaped(text: &str) -> String {

@@ -118,7 +118,7 @@ fn scalars<R: Rules>(rules: R, parsed: &Parsed, met: &Met<'_>, faults: &mut Faul
         let name = rules.holds(Rule::NameGrammar, Name::parse(text).is_some());
         faults.unless(name, "name-grammar", false, &met.path);
     }
-    debug_assert!(parsed.node(&met.spot).is_some());
+    assert!(parsed.node(&met.spot).is_some());
 }
 
 /// Which tags stand, and where a reference may.

@@ -197,7 +197,7 @@ impl Locks {
         let mut freed = Vec::new();
         loop {
             let step = self.advance(tx, mode, request, &mut freed);
-            debug_assert!(freed.is_empty(), "nobody's turn comes by a request");
+            assert!(freed.is_empty(), "nobody's turn comes by a request");
             match step {
                 Step::Granted => return None,
                 Step::Waits(on) => return Some(on),

@@ -103,14 +103,14 @@ impl<W: World> Controller<W> {
         artifact::open(&parts.db, &*parts.executor, &*parts.metadata, artifact).await
     }
 
-    /// Where a plan's readings and its request go: its bound route, whatever the machine's
+    /// Where a plan's evidence is read and its request goes: its bound route, whatever the machine's
     /// endpoint is by now.
     fn route(&self, binding: &Binding) -> Option<Endpoint> {
         let rules = self.parts.db.rules();
         rules.when(Rule::BoundRouteDialled, binding.route)
     }
 
-    /// A reading of the machine by its operation's bound route, recorded for `purpose`. With
+    /// A reading of an operation's machine, recorded for `purpose`. With
     /// a fence it is refused once the operation is another owner's.
     pub(crate) async fn observe_operation(
         &self,

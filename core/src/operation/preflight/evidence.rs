@@ -1,9 +1,12 @@
 //! Whether what was gathered for a plan admits a request.
 
+use std::collections::BTreeSet;
+
 use super::causes::Causes;
 use super::{ArtifactCheck, Evidence, Facts, Stage};
 use crate::node_observation::{AccessVersion, Observation, Postconditions, Read};
 use crate::operation::classify::proves_try;
+use crate::operation::control_plane::{Objection, objections};
 use crate::principal::Controller;
 use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{PreflightCause, Purpose};
@@ -63,6 +66,21 @@ pub(super) fn against<R: Rules>(rules: &R, facts: &Facts<'_>) -> Vec<PreflightCa
         PreflightCause::LaterReadingDiffers,
     );
     causes.found()
+}
+
+/// What the control planes hold against the plan. Its own machine counts by its latest reading,
+/// which may be another plan's, and by the evidence too: the operation's end compares etcd's
+/// members with those of the evidence, and would never come if that lacked them.
+pub(super) fn of_control_planes<R: Rules>(rules: &R, facts: &Facts<'_>) -> BTreeSet<Objection> {
+    let bound = facts.binding;
+    let oldest = facts.now - bound.max_observation_age;
+    let mut all = facts.control_planes.to_vec();
+    let mut found = objections(rules, bound, &all, oldest);
+    if let Some(own) = all.iter_mut().find(|one| one.machine == bound.machine) {
+        own.reading = facts.evidence.map(|evidence| evidence.observation.clone());
+        found.extend(objections(rules, bound, &all, oldest));
+    }
+    found
 }
 
 /// What the node is and runs. A value that was not read is no other value.

@@ -22,7 +22,6 @@ pub use failure::{ContinueRefusal, EarlierFailure, continues};
 
 use crate::fence::{Fence, Stale};
 use crate::operation::attempt::Attempt;
-use crate::operation::control_plane::objections;
 use crate::plan::delivery::Mode;
 use crate::plan::{AnyPlan, Binding, RevokedBy};
 use crate::time::DbTime;
@@ -64,8 +63,7 @@ pub fn compare<R: Rules>(rules: &R, facts: &Facts<'_>) -> Result<Admission, NotA
     causes.ask_all(Rule::BindingUnchanged, binding(rules, facts));
     causes.ask_all(Rule::EvidenceHolds, evidence::against(rules, facts));
     causes.ask_all(Rule::GateOpen, gate(rules, facts));
-    let oldest = facts.now - facts.binding.max_observation_age;
-    let objections = objections(rules, facts.binding, facts.control_planes, oldest);
+    let objections = evidence::of_control_planes(rules, facts);
     causes.add(objections.iter().map(|objection| objection.cause));
     let confirms = facts.confirmation().is_some();
     let retry = match facts.stage {

@@ -9,6 +9,7 @@ use super::{World, check, commitment, first_attempt, operation, refuses, retry};
 use crate::fence::Owner;
 use crate::node_observation::Read;
 use crate::node_observation::tests::{access, controller, observation};
+use crate::operation::control_plane::{ControlPlane, Etcd};
 use crate::operation::preflight::*;
 use crate::plan::tests::{ARTIFACT, at, epoch};
 use crate::recovery::epoch::ProcessEpoch;
@@ -198,4 +199,24 @@ fn without_evidence_nothing_is_sent_and_a_revoked_plan_gathers_none() {
     assert!(!may_gather(&Enforced, &waiting));
     let without = Without::rules(&[Rule::EarlierFailureWaits]);
     assert!(may_gather(&without, &waiting));
+}
+
+#[test]
+fn a_later_reading_of_etcd_does_not_make_up_for_evidence_without_one() {
+    let mut world = commitment();
+    world.binding.delivery.control_plane = true;
+    let mut healed = world.observation.clone();
+    healed.values.etcd = Read::Value(Etcd {
+        members: [1].into(),
+        ..Etcd::default()
+    });
+    world.control_planes = vec![ControlPlane {
+        machine: world.binding.machine,
+        identity: world.binding.identity.clone(),
+        reading: Some(healed.clone()),
+    }];
+    let cause = PreflightCause::ControlPlaneNotRead;
+    refuses(&world, true, cause, &[Rule::ControlPlanesRead]);
+    world.observation = healed;
+    assert_eq!(check(&Enforced, &world, true), Ok(false));
 }

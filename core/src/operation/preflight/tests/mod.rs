@@ -10,6 +10,7 @@ use crate::node_observation::{AccessVersion, Observation, Read};
 use crate::operation::attempt::Attempt;
 use crate::operation::attempt::ResponseClass;
 use crate::operation::attempt::tests::{answered, attempt};
+use crate::operation::control_plane::ControlPlane;
 use crate::plan::ApprovalRevoked;
 use crate::plan::tests::{BEFORE, approval, approved, at, binding, committed, epoch};
 use crate::recovery::epoch::ProcessEpoch;
@@ -35,6 +36,7 @@ struct World {
     check: UseTimeCheck,
     access: AccessVersion,
     recorded: Vec<Observation>,
+    control_planes: Vec<ControlPlane>,
     scope: Scope,
     existing: Option<OperationId>,
     scope_holder: Option<OperationId>,
@@ -89,6 +91,7 @@ fn commitment() -> World {
         },
         access: access(1),
         recorded: Vec::new(),
+        control_planes: Vec::new(),
         scope: Scope {
             machine: MachineId::from_bits(1),
             state: ScopeState::Normal,
@@ -156,7 +159,7 @@ fn check<R: Rules>(rules: &R, world: &World, commits: bool) -> Result<bool, NotA
     };
     let facts = Facts {
         binding: &world.binding,
-        control_planes: &[],
+        control_planes: &world.control_planes,
         now: at(world.now),
         epoch: world.epoch,
         recovery_mode: world.recovery_mode,

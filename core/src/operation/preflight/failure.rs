@@ -1,7 +1,7 @@
 //! What a failure means for the rest of its release: plans that were approved before it wait.
 
 use crate::plan::Approval;
-use crate::time::DbTime;
+use crate::time::{DbTime, Span};
 use bronzeward_words::id::{MachineId, OperationId};
 
 /// The latest operation of a release that failed or was rejected.
@@ -16,10 +16,14 @@ pub struct EarlierFailure {
 }
 
 impl EarlierFailure {
-    /// Whether a plan with this approval waits. Who approves after the failure lets that one
-    /// plan go on.
-    pub fn holds(&self, approval: &Approval) -> bool {
-        !self.continued && approval.at <= self.at
+    /// How long nobody has seen a failure. One yes to many plans is a request for each, and the
+    /// first machine may fail while the others are still on their way.
+    const UNSEEN: Span = Span::seconds(5);
+
+    /// Whether a plan of this time and with this approval waits. Who plans after the failure, or
+    /// approves when it could be seen, lets that one plan go on.
+    pub fn holds(&self, planned: DbTime, approval: &Approval) -> bool {
+        !self.continued && planned <= self.at && approval.at <= self.at + Self::UNSEEN
     }
 }
 
@@ -67,18 +71,26 @@ mod tests {
     #[test]
     fn an_approval_after_the_failure_lets_its_plan_go_on_and_an_earlier_one_does_not() {
         let approved = approval(1, epoch());
-        assert!(failure(1_000).holds(&approved));
+        assert!(failure(1_000).holds(at(-200), &approved));
         let ended = EarlierFailure {
             at: approved.at,
             ..failure(0)
         };
-        assert!(ended.holds(&approved));
-        assert!(!failure(-100).holds(&approved));
+        assert!(ended.holds(at(-200), &approved));
+        assert!(!failure(-100).holds(at(-200), &approved));
         let continued = EarlierFailure {
             continued: true,
             ..ended
         };
-        assert!(!continued.holds(&approved));
+        assert!(!continued.holds(at(-200), &approved));
+    }
+
+    #[test]
+    fn an_approval_in_the_moment_after_a_failure_waits_unless_its_plan_is_newer_too() {
+        let approved = approval(1, epoch());
+        assert!(failure(-4).holds(at(-200), &approved));
+        assert!(!failure(-5).holds(at(-200), &approved));
+        assert!(!failure(-4).holds(at(-3), &approved));
     }
 
     #[test]

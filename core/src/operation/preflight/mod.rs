@@ -160,7 +160,7 @@ fn goes_on(facts: &Facts<'_>) -> bool {
             ..
         } => {
             let approval = facts.standing.plan.approval();
-            approval.is_none_or(|approval| !failure.holds(approval))
+            approval.is_none_or(|approval| !failure.holds(facts.binding.created_at, approval))
         }
         Stage::Commitment { .. } | Stage::Attempt { .. } => true,
     }

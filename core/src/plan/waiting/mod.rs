@@ -237,7 +237,9 @@ impl PlanFacts {
         });
         let sends = bound.terms.kind().sends();
         let machine = &self.machine;
-        let failure = self.failure.filter(|one| sends && one.holds(approval));
+        let failure = self
+            .failure
+            .filter(|one| sends && one.holds(bound.created_at, approval));
         newer
             .or(earlier)
             .or_else(|| machine.recovering())

@@ -316,25 +316,18 @@ impl<W: World> Requests<'_, W> {
         rows.set(draft, entry.clone()).await?;
         let renewed = renewals::write(rows, renewals, new.written, || self.db.mint()).await?;
         let guard = unmoved(&rules, &row);
-        if rows
-            .save(draft, &guard, DraftChange::advance(token))
+        rows.save(draft, &guard, DraftChange::advance(token))
             .await?
-            == Written::Stale
-        {
-            return Err(moved().into());
-        }
+            .or(moved())?;
         let guard = owned(&rules, &claimed.fence, installation.epoch);
-        let released = acts
-            .rows()
+        acts.rows()
             .save(
                 claimed.claim,
                 &guard,
                 ClaimChange::release(&write.envelope.taken),
             )
-            .await?;
-        if released == Written::Stale {
-            return Err(lost().into());
-        }
+            .await?
+            .or(lost())?;
         let update = EntryUpdate {
             draft,
             etag: Etag::new(row.etag.revision.next(), token),
@@ -373,13 +366,10 @@ impl<W: World> Requests<'_, W> {
                 return Err(problem.into());
             }
             let guard = owned(&rules, &claimed.fence, installation.epoch);
-            let ended = acts
-                .rows()
+            acts.rows()
                 .save(claimed.claim, &guard, ClaimChange::abandon())
-                .await?;
-            if ended == Written::Stale {
-                return Err(lost().into());
-            }
+                .await?
+                .or(lost())?;
             Ok(Settled {
                 acts,
                 rendered: rendered.clone(),

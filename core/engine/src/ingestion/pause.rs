@@ -8,7 +8,7 @@ use bronzeward_words::canonical::Digest;
 use super::commit::{Owned, Run};
 use super::ownership::{event, owned, running};
 use crate::ports::provider::Ciphertext;
-use crate::ports::store::{ClaimChange, OperationChange, Save, TimelineWrites, Written};
+use crate::ports::store::{ClaimChange, OperationChange, Save, TimelineWrites};
 use crate::tx::{Committed, Kind, transact};
 use crate::world::{Db, World};
 
@@ -43,12 +43,9 @@ impl Owned {
             let rows = under.open.rows();
             match leaves {
                 Pausing::Staged(payload, digest) => {
-                    let staged = rows
-                        .save(self.claim, &guard, ClaimChange::stage(payload, digest))
-                        .await?;
-                    if staged == Written::Stale {
-                        return Err(ClaimRefusal::Ended.into());
-                    }
+                    rows.save(self.claim, &guard, ClaimChange::stage(payload, digest))
+                        .await?
+                        .or(ClaimRefusal::Ended)?;
                     events.push(Event::Staged);
                 }
                 Pausing::Unchanged => {}
@@ -58,24 +55,17 @@ impl Owned {
                 }),
             }
             events.push(Event::Paused { generation });
-            if rows
-                .save(self.claim, &guard, ClaimChange::pause(until))
+            rows.save(self.claim, &guard, ClaimChange::pause(until))
                 .await?
-                == Written::Stale
-            {
-                return Err(ClaimRefusal::Ended.into());
-            }
+                .or(ClaimRefusal::Ended)?;
             if let Some(operation) = self.operation {
-                let moved = rows
-                    .save(
-                        operation,
-                        &running(),
-                        OperationChange::own(&self.fence, until),
-                    )
-                    .await?;
-                if moved == Written::Stale {
-                    return Err(ClaimRefusal::Ended.into());
-                }
+                rows.save(
+                    operation,
+                    &running(),
+                    OperationChange::own(&self.fence, until),
+                )
+                .await?
+                .or(ClaimRefusal::Ended)?;
                 for what in &events {
                     let entry = event(what, self.by(), under.current, None, under.now);
                     under.open.rows().append_event(operation, &entry).await?;

@@ -16,7 +16,7 @@ use super::start::Issued;
 use crate::ingestion::ownership::hold;
 use crate::ports::store::{
     ClaimChange, Condition, Guard, LockMode, OperationChange, Read, Save, Snapshot, Store,
-    TimelineWrites, Written,
+    TimelineWrites,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled, unreadable};
 use crate::tx::level::InstallationState;
@@ -170,22 +170,16 @@ impl<W: World> Requests<'_, W> {
             .when(&rules, Rule::ClaimUnexpired, Condition::Unexpired);
         let (fence, until) = (&claim.fence, claim.lease_until);
         let rows = acts.rows();
-        let taken = rows.save(
+        rows.save(
             ingestion,
             &guard,
             ClaimChange::take_paused(fence, until, claim.review),
-        );
-        if taken.await? == Written::Stale {
-            let problem = Problem::conflict("The ingestion changed hands.");
-            return Err(problem.into());
-        }
-        let own = rows
-            .save(operation, &running(), OperationChange::own(fence, until))
-            .await?;
-        if own == Written::Stale {
-            let problem = Problem::conflict("The ingestion's operation has ended.");
-            return Err(problem.into());
-        }
+        )
+        .await?
+        .or(Problem::conflict("The ingestion changed hands."))?;
+        rows.save(operation, &running(), OperationChange::own(fence, until))
+            .await?
+            .or(Problem::conflict("The ingestion's operation has ended."))?;
         let by = By::Signed(admitted.actor.into());
         let entry = event(&asked.event(fence.generation), by, epoch, Some(act), at);
         acts.rows().append_event(operation, &entry).await?;

@@ -258,13 +258,9 @@ impl<W: World> Requests<'_, W> {
                 return Err(claim_conflict(refused.reason).into());
             }
             let rows = acts.rows();
-            let ended = rows
-                .save(ingestion, &unended(), ClaimChange::abandon())
-                .await?;
-            if ended == Written::Stale {
-                let problem = Problem::conflict("The ingestion has ended.");
-                return Err(problem.into());
-            }
+            rows.save(ingestion, &unended(), ClaimChange::abandon())
+                .await?
+                .or(Problem::conflict("The ingestion has ended."))?;
             if let Some(operation) = operation {
                 let by = By::Signed(admitted.actor.into());
                 let entry = event(&ABANDONED, by, installation.epoch, Some(act), at);
@@ -329,18 +325,12 @@ impl<W: World> Requests<'_, W> {
                             Condition::Generation(row.fence.generation),
                         );
                     let (fence, until) = (&claim.common.fence, claim.common.lease_until);
-                    let moved = rows.save(ingestion, &guard, ClaimChange::take_over(fence, until));
-                    if moved.await? == Written::Stale {
-                        let problem = Problem::conflict("The ingestion changed hands.");
-                        return Err(problem.into());
-                    }
-                    let own = rows
-                        .save(operation, &running(), OperationChange::own(fence, until))
-                        .await?;
-                    if own == Written::Stale {
-                        let problem = Problem::conflict("The ingestion's operation has ended.");
-                        return Err(problem.into());
-                    }
+                    rows.save(ingestion, &guard, ClaimChange::take_over(fence, until))
+                        .await?
+                        .or(Problem::conflict("The ingestion changed hands."))?;
+                    rows.save(operation, &running(), OperationChange::own(fence, until))
+                        .await?
+                        .or(Problem::conflict("The ingestion's operation has ended."))?;
                     let taken = Event::TakenOver {
                         generation: fence.generation,
                     };
@@ -348,13 +338,9 @@ impl<W: World> Requests<'_, W> {
                     acts.rows().append_event(operation, &entry).await?;
                 }
                 TakenOver::Abandoned(_) => {
-                    let ended = rows
-                        .save(ingestion, &unended(), ClaimChange::abandon())
-                        .await?;
-                    if ended == Written::Stale {
-                        let problem = Problem::conflict("The ingestion has ended.");
-                        return Err(problem.into());
-                    }
+                    rows.save(ingestion, &unended(), ClaimChange::abandon())
+                        .await?
+                        .or(Problem::conflict("The ingestion has ended."))?;
                     let failed = Event::Failed {
                         code: ProblemCode::IngestionAbandoned,
                         cause: Some(Event::NOTHING_TO_DECRYPT),

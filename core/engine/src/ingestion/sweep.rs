@@ -9,7 +9,6 @@ use bronzeward_words::id::{IngestionId, OperationId};
 use crate::ingestion::ownership::{ABANDONED, abandoned, claim_of, event, fail_operation, unended};
 use crate::ports::store::{
     ClaimChange, Find, LiveClaims, LockMode, OperationOf, Read, Save, Snapshot, Store, StoreError,
-    Written,
 };
 use crate::tx::{Kind, transact};
 use crate::world::{Db, World};
@@ -50,10 +49,9 @@ async fn sweep_one<W: World>(
             return Err(().into());
         }
         let rows = open.rows();
-        let ended = rows.save(claim, &unended(), ClaimChange::abandon()).await?;
-        if ended == Written::Stale {
-            return Err(().into());
-        }
+        rows.save(claim, &unended(), ClaimChange::abandon())
+            .await?
+            .or(())?;
         if let Some(operation) = operation {
             let by = By::Controller(by.clone());
             let entry = event(&ABANDONED, by, installation.epoch, None, now);

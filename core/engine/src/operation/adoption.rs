@@ -197,13 +197,9 @@ async fn write<R: Rules, T: StoreTx>(
     let before = record.plan.revision().0;
     let plan = AnyPlan::Committed(record.plan.commit(&adopted.admission, operation));
     let guard = Guard::new().when(rules, Rule::RevisionUnchanged, Condition::Revision(before));
-    if rows
-        .save(plan.binding().id, &guard, PlanChange::to(&plan))
+    rows.save(plan.binding().id, &guard, PlanChange::to(&plan))
         .await?
-        == Written::Stale
-    {
-        return Err(AdoptionRefused::NotAdoptable.into());
-    }
+        .or(AdoptionRefused::NotAdoptable)?;
     let by = Controller::owning(&record.fence);
     let mut log = Log::new(rows, machine, &by, record.now).about(binding.id);
     for data in entries(&binding, operation, record.drift, adopted) {

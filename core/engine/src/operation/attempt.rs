@@ -14,7 +14,7 @@ use crate::operation::control_plane;
 use crate::operation::scene::{
     Evidence, Last, Owned, Refused, Scene, facts, own_move, reading_before, scene, unowned,
 };
-use crate::ports::store::{Find, InsertWith, ObservedAfter, OperationChange, Save, Written};
+use crate::ports::store::{Find, InsertWith, ObservedAfter, OperationChange, Save};
 use crate::timeline::Log;
 use crate::tx::level::Start;
 use crate::tx::{Abort, Committed, Ended, Failure, Kind, Tx, transact};
@@ -57,16 +57,13 @@ async fn recorded<W: World>(
     let (epoch, at) = (scene.installation.epoch, scene.now);
     let guard = own_move(&rules, Rule::AttemptByOwner, &owned.fence, epoch, from);
     let rows = scene.open.rows();
-    let moved = rows
-        .save(
-            owned.operation,
-            &guard,
-            OperationChange::to(OperationState::Sending),
-        )
-        .await?;
-    if moved == Written::Stale {
-        return Err(Refused::NotOwner.into());
-    }
+    rows.save(
+        owned.operation,
+        &guard,
+        OperationChange::to(OperationState::Sending),
+    )
+    .await?
+    .or(Refused::NotOwner)?;
     let attempt = recorded.attempt();
     rows.insert_with(attempt, &evidence.check.revision).await?;
     let mut log = Log::owned(rows, owned, epoch, at);

@@ -17,7 +17,7 @@ use crate::operation::control_plane;
 use crate::operation::scene::{Evidence, Last, Owned, Refused, Scene, facts, scene, unowned};
 use crate::ports::store::{
     Condition, ContinuationReads, ControlPlaneReads, Find, Guard, Insert, ObservedAfter,
-    OperationOf, PlanChange, Read, Save, Written,
+    OperationOf, PlanChange, Read, Save,
 };
 use crate::rows::OperationRow;
 use crate::timeline::Log;
@@ -84,13 +84,9 @@ async fn committed<W: World>(
     let before = approved.revision().0;
     let guard = Guard::new().when(&rules, Rule::RevisionUnchanged, Condition::Revision(before));
     let after = AnyPlan::Committed(approved.commit(&admission, id));
-    if rows
-        .save(after.binding().id, &guard, PlanChange::to(&after))
+    rows.save(after.binding().id, &guard, PlanChange::to(&after))
         .await?
-        == Written::Stale
-    {
-        return Err(Refused::Gone.into());
-    }
+        .or(Refused::Gone)?;
     let owned = Owned {
         operation: id,
         plan,

@@ -9,9 +9,7 @@ use bronzeward_words::rules::Rule;
 
 use crate::lease::Beat;
 use crate::operation::scene::{Owned, Refused};
-use crate::ports::store::{
-    Condition, Guard, LockMode, OperationChange, RequestReads, Save, Written,
-};
+use crate::ports::store::{Condition, Guard, LockMode, OperationChange, RequestReads, Save};
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
 
@@ -50,12 +48,9 @@ pub async fn extend<W: World>(
             .when(&rules, Rule::LeaseLive, Condition::LeaseLive);
         let until = lease_from(now, length);
         let rows = open.rows();
-        let written = rows
-            .save(owned.operation, &guard, OperationChange::extend(until))
-            .await?;
-        if written == Written::Stale {
-            return Err(Refused::NotOwner.into());
-        }
+        rows.save(owned.operation, &guard, OperationChange::extend(until))
+            .await?
+            .or(Refused::NotOwner)?;
         open.done(())
     })
     .await

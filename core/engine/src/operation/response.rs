@@ -8,7 +8,7 @@ use bronzeward_words::rules::{Rule, Rules as _};
 
 use crate::operation::scene::{Owned, Refused, held, own_move};
 use crate::ports::node::ApplyAnswer;
-use crate::ports::store::{Insert, LockMode, OperationChange, ResponseRecord, Save, Written};
+use crate::ports::store::{Insert, LockMode, OperationChange, ResponseRecord, Save};
 use crate::timeline::Log;
 use crate::tx::{Failure, Kind, transact};
 use crate::world::{Db, World};
@@ -70,13 +70,9 @@ pub async fn record_response<W: World>(
         let (rule, from) = (Rule::ResponseByOwner, OperationState::Sending);
         let guard = own_move(&rules, rule, &owned.fence, epoch, from);
         let rows = open.rows();
-        if rows
-            .save(owned.operation, &guard, OperationChange::to(to))
+        rows.save(owned.operation, &guard, OperationChange::to(to))
             .await?
-            == Written::Stale
-        {
-            return Err(Refused::NotOwner.into());
-        }
+            .or(Refused::NotOwner)?;
         rows.insert(&ResponseRecord::of(&attempt, &response, &owned.fence))
             .await?;
         let mut log = Log::owned(rows, owned, epoch, at);

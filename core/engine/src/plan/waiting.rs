@@ -107,12 +107,12 @@ pub async fn plans<S: StoreReads>(
     let sent = live.iter().map(|plan| plan.binding());
     let sent = sent.filter(|bound| bound.terms.kind().sends());
     let releases: BTreeSet<_> = sent.map(|bound| bound.release).collect();
-    let failures = match releases.is_empty() {
-        true => BTreeMap::new(),
-        false => snapshot.earlier_failures(&releases).await?,
-    };
-    let at = snapshot.clock().await?;
-    let first = snapshot.control_plane_plans(at).await?;
+    let (mut failures, mut first) = (BTreeMap::new(), BTreeMap::new());
+    if !releases.is_empty() {
+        failures = snapshot.earlier_failures(&releases).await?;
+        let at = snapshot.clock().await?;
+        first = snapshot.control_plane_plans(at).await?;
+    }
     let mut planes = BTreeMap::new();
     let mut published = BTreeMap::new();
     let mut waits = BTreeMap::new();

@@ -69,7 +69,7 @@ pub fn text_fault<R: Rules>(rules: R, parsed: &Parsed, role: SourceRole) -> Opti
     }
     parsed.every(&mut |met| {
         keys(rules, &met, &mut faults);
-        scalars(rules, parsed, &met, &mut faults);
+        scalars(rules, &met, &mut faults);
         tags(rules, &met, &mut faults);
         if met.spot.inner.is_none() {
             directive(rules, parsed, role, &met, &mut faults);
@@ -103,7 +103,7 @@ fn keys<R: Rules>(rules: R, met: &Met<'_>, faults: &mut Faults) {
 }
 
 /// Text that the database or the reference grammar cannot keep.
-fn scalars<R: Rules>(rules: R, parsed: &Parsed, met: &Met<'_>, faults: &mut Faults) {
+fn scalars<R: Rules>(rules: R, met: &Met<'_>, faults: &mut Faults) {
     let Some(text) = met.node.text() else {
         return;
     };
@@ -118,7 +118,6 @@ fn scalars<R: Rules>(rules: R, parsed: &Parsed, met: &Met<'_>, faults: &mut Faul
         let name = rules.holds(Rule::NameGrammar, Name::parse(text).is_some());
         faults.unless(name, "name-grammar", false, &met.path);
     }
-    assert!(parsed.node(&met.spot).is_some());
 }
 
 /// Which tags stand, and where a reference may.

@@ -14,7 +14,7 @@ use crate::ingestion::ownership::{event, owned, running, writable};
 use crate::ports::store::{
     Authorship, ClaimChange, DraftChange, EntryKind, EntryOfDraft, Insert, InsertWith, JobEnd,
     LockMode, NewImportBase, NewReferences, OperationChange, OperationOf, Read, RequestReads, Save,
-    Select, Set, TimelineWrites, Written,
+    Select, Set, TimelineWrites,
 };
 use crate::tx::level::Start;
 use crate::tx::{Abort, Failure, Kind, Tx, transact};
@@ -96,16 +96,13 @@ impl Owned {
             revision: Some(revision),
         };
         rows.set(draft.id, entry.clone()).await?;
-        let advanced = rows
-            .save(
-                draft.id,
-                &unmoved(&rules, &draft),
-                DraftChange::advance(token),
-            )
-            .await?;
-        if advanced == Written::Stale {
-            return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
-        }
+        rows.save(
+            draft.id,
+            &unmoved(&rules, &draft),
+            DraftChange::advance(token),
+        )
+        .await?
+        .or(Unwritten::Claim(ClaimRefusal::Ended))?;
         let under = self.lock_own(&rules, tx, epoch).await;
         let Under {
             mut open,
@@ -121,21 +118,14 @@ impl Owned {
         }
         let guard = owned(&rules, &self.fence, epoch);
         let rows = open.rows();
-        let released = rows
-            .save(self.claim, &guard, ClaimChange::release(&envelope.taken))
-            .await?;
-        if released == Written::Stale {
-            return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
-        }
+        rows.save(self.claim, &guard, ClaimChange::release(&envelope.taken))
+            .await?
+            .or(Unwritten::Claim(ClaimRefusal::Ended))?;
         if let Some(operation) = self.operation {
             let end = JobEnd::Ingested(id);
-            if rows
-                .save(operation, &running(), OperationChange::finish(&end))
+            rows.save(operation, &running(), OperationChange::finish(&end))
                 .await?
-                == Written::Stale
-            {
-                return Err(Unwritten::Claim(ClaimRefusal::Ended).into());
-            }
+                .or(Unwritten::Claim(ClaimRefusal::Ended))?;
             let ingested = Event::Ingested { import_base: id };
             let entry = event(&ingested, self.by(), epoch, None, now);
             rows.append_event(operation, &entry).await?;

@@ -25,7 +25,7 @@ use crate::lease::Beat;
 use crate::ports::provider::Ciphertext;
 use crate::ports::store::{
     ClaimChange, LockMode, OperationChange, Read, ReferenceRow, RequestReads, Save, Snapshot,
-    Store, StoreTx, TimelineWrites, Written,
+    Store, StoreTx, TimelineWrites,
 };
 use crate::tx::level::{Before, Claims, Start};
 use crate::tx::{Abort, Failure, Kind, OpenTx, Refusal, Tx, lock_by, transact};
@@ -139,24 +139,17 @@ impl Owned {
             let until = extended.common().lease_until;
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
-            if rows
-                .save(self.claim, &guard, ClaimChange::extend(until))
+            rows.save(self.claim, &guard, ClaimChange::extend(until))
                 .await?
-                == Written::Stale
-            {
-                return Err(ClaimRefusal::Ended.into());
-            }
+                .or(ClaimRefusal::Ended)?;
             if let Some(operation) = self.operation {
-                let moved = rows
-                    .save(
-                        operation,
-                        &running(),
-                        OperationChange::own(&self.fence, until),
-                    )
-                    .await?;
-                if moved == Written::Stale {
-                    return Err(ClaimRefusal::Ended.into());
-                }
+                rows.save(
+                    operation,
+                    &running(),
+                    OperationChange::own(&self.fence, until),
+                )
+                .await?
+                .or(ClaimRefusal::Ended)?;
             }
             under.open.done(())
         })
@@ -237,12 +230,9 @@ impl Owned {
             }
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
-            let written = rows
-                .save(self.claim, &guard, ClaimChange::stage(payload, digest))
-                .await?;
-            if written == Written::Stale {
-                return Err(ClaimRefusal::Ended.into());
-            }
+            rows.save(self.claim, &guard, ClaimChange::stage(payload, digest))
+                .await?
+                .or(ClaimRefusal::Ended)?;
             if let Some(operation) = self.operation {
                 let entry = event(&Event::Staged, self.by(), under.current, None, under.now);
                 under.open.rows().append_event(operation, &entry).await?;
@@ -267,12 +257,9 @@ impl Owned {
             }
             let guard = owned(&rules, &self.fence, under.current);
             let rows = under.open.rows();
-            let ended = rows
-                .save(self.claim, &guard, ClaimChange::abandon())
-                .await?;
-            if ended == Written::Stale {
-                return Err(ClaimRefusal::Ended.into());
-            }
+            rows.save(self.claim, &guard, ClaimChange::abandon())
+                .await?
+                .or(ClaimRefusal::Ended)?;
             if let Some(operation) = self.operation {
                 let failed = Event::Failed {
                     code: problem.code,

@@ -83,3 +83,13 @@ pub enum Written {
     /// The row exists and its guard did not hold, or it does not exist.
     Stale,
 }
+
+impl Written {
+    /// Refuses with this unless the row was written.
+    pub fn or<E>(self, stale: E) -> Result<(), E> {
+        match self {
+            Self::Written => Ok(()),
+            Self::Stale => Err(stale),
+        }
+    }
+}

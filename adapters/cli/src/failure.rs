@@ -82,6 +82,8 @@ impl Failure {
         let code = self.problem.as_ref().map(|problem| {
             let of = if problem.instance.starts_with("op_") {
                 "operation"
+            } else if problem.instance.starts_with("pvw_") {
+                "preview"
             } else {
                 "request"
             };

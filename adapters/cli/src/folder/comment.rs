@@ -39,15 +39,20 @@ fn lines(change: &PlanChange) -> Vec<String> {
         wording::effect(change),
         wording::source(change)
     )];
+    let broken = [&change.was, &change.now]
+        .into_iter()
+        .flatten()
+        .all(|text| text.ends_with('\n'));
+    let end = if broken { "" } else { "\n" };
     let was = change
         .was
         .as_ref()
-        .map(|_| wording::was(change) + "\n")
+        .map(|_| wording::was(change) + end)
         .unwrap_or_default();
     let now = change
         .now
         .as_ref()
-        .map(|_| wording::now(change) + "\n")
+        .map(|_| wording::now(change) + end)
         .unwrap_or_default();
     let diff = TextDiff::from_lines(&was, &now);
     for (at, hunk) in diff

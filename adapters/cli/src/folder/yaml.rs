@@ -238,8 +238,12 @@ pub fn parse(text: &str) -> Read<Vec<Node>> {
     if let Some(line) = text.lines().position(|line| line.contains('\0')) {
         return fault(line + 1, "this is no text in UTF-8");
     }
+    // At the end of its input this parser gives a block of text a line break that Talos's does not.
+    let whole = text.trim_end_matches(' ').strip_suffix('\n');
+    let ended = format!("{}\n...\n", whole.unwrap_or(text));
     let mut reader = Reader {
-        events: Parser::new_from_str(text),
+        events: Parser::new_from_str(&ended),
+        unbroken: whole.is_none().then(|| text.lines().count()),
         anchors: BTreeMap::new(),
         copied: 0,
     };
@@ -250,6 +254,8 @@ pub fn parse(text: &str) -> Read<Vec<Node>> {
 
 struct Reader<'a> {
     events: Parser<'a, StrInput<'a>>,
+    /// The last line, where no line break ends it.
+    unbroken: Option<usize>,
     anchors: BTreeMap<usize, Node>,
     copied: usize,
 }
@@ -279,7 +285,9 @@ impl Reader<'_> {
                     return fault(line, "a list or a mapping takes no tag");
                 }
                 Event::Scalar(text, style, anchor, tag) => {
-                    (anchor, scalar(text.into_owned(), style, tag.as_deref()))
+                    let last = self.unbroken.is_some_and(|last| span.end.line() > last);
+                    let text = text.strip_suffix('\n').filter(|_| last).unwrap_or(&text);
+                    (anchor, scalar(text.to_owned(), style, tag.as_deref()))
                 }
                 Event::SequenceStart(anchor, _) => (anchor, Value::List(self.nodes(depth + 1)?)),
                 Event::MappingStart(anchor, _) => (anchor, mapping(self.nodes(depth + 1)?)?),

@@ -1,5 +1,6 @@
 //! Signing in by the device flow, and out again.
 
+use std::cell::Cell;
 use std::time::Duration;
 
 use bronzeward_client::api::routes;
@@ -150,9 +151,19 @@ fn device_flow(s: &Session) -> Done {
         .exchange_device_access_token(&code)
         .add_extra_param("code_verifier", verifier.secret());
     let patience: Duration = code.expires_in().min(s.options.timeout);
-    let answer =
-        s.runtime
-            .block_on(request.request_async(&http, tokio::time::sleep, Some(patience)));
+    let interval = Cell::new(code.interval());
+    let pause = |length: Duration| {
+        if interval.replace(length) < length {
+            s.out.note(format!(
+                "The identity provider is busy. Asking every {} s.",
+                length.as_secs()
+            ));
+        }
+        tokio::time::sleep(length)
+    };
+    let answer = s
+        .runtime
+        .block_on(request.request_async(&http, pause, Some(patience)));
     let answer = answer.map_err(|error| match error {
         RequestTokenError::ServerResponse(said) => signed_out(match said.error() {
             Refusal::AccessDenied => "The sign-in was refused.",

@@ -194,16 +194,16 @@ fn lack(s: &Session, scope: &MachineScope) -> (String, Option<String>) {
 }
 
 fn missing(state: String, missing: &[String]) -> String {
+    let words = |word: &String| match word.split_once(' ').unwrap_or((word, "")) {
+        ("observation", _) => "an answer of the machine".to_owned(),
+        ("identity", _) => "the recorded machine at its address".to_owned(),
+        ("talos-access", _) => "the cluster's talosconfig in OpenBao".to_owned(),
+        ("dependency", id) => format!("a key in OpenBao (bronzectl dependency show {id})"),
+        _ => word.clone(),
+    };
     match missing.is_empty() {
         true => state,
-        false => format!(
-            "{state}: {}",
-            joined(
-                missing
-                    .iter()
-                    .map(|word| wording::plain(&word.replace('-', " ")))
-            )
-        ),
+        false => format!("{state}: {}", joined(missing.iter().map(words))),
     }
 }
 

@@ -216,6 +216,10 @@ impl Session {
                 .problem
                 .as_ref()
                 .is_some_and(|problem| problem.status == 503);
+            // Reads are refused only until recovery is entered.
+            if write.is_none() && failure.is("recovery-mode-active") {
+                return Err(failure.next("A recovery-admin has to say what was restored.\nbronzectl recovery enter --help"));
+            }
             if failure.exit != Exit::NoAnswer && !unavailable {
                 return Err(self.with_version(failure, path));
             }

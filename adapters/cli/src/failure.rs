@@ -120,7 +120,14 @@ impl From<Advice> for Failure {
 
 impl From<Problem> for Failure {
     fn from(problem: Problem) -> Self {
-        let said = Self::from(wording::problem(&problem));
+        let mut advice = wording::problem(&problem);
+        if let (Some("talos-access-unavailable"), Some(cluster)) = (
+            problem.code(),
+            problem.members.get("cluster").and_then(|id| id.as_str()),
+        ) {
+            advice.command = Some(format!("bronzectl cluster access {cluster}"));
+        }
+        let said = Self::from(advice);
         let exit = if problem.status == 401 {
             Exit::NotSignedIn
         } else {
@@ -196,7 +203,16 @@ impl Refusals {
                 Err(failure)
             }
             Err(failure) => {
-                self.0.push(failure);
+                match self
+                    .0
+                    .iter_mut()
+                    .find(|first| (&first.why, &first.next) == (&failure.why, &failure.next))
+                {
+                    Some(Failure {
+                        what: Some(what), ..
+                    }) => what.extend(failure.what.map(|too| format!("\n       {too}"))),
+                    _ => self.0.push(failure),
+                }
                 Ok(None)
             }
         }

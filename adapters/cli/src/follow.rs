@@ -42,7 +42,7 @@ pub fn until<T>(s: &Session, again: &str, mut look: impl FnMut() -> Done<Option<
             );
         }
         std::thread::sleep(
-            (began.elapsed() / 8).clamp(Duration::from_millis(50), Duration::from_secs(1)),
+            (began.elapsed() / 8).clamp(Duration::from_millis(100), Duration::from_secs(1)),
         );
     }
 }
@@ -90,14 +90,33 @@ pub fn outcome(s: &Session, operation: &Operation) -> Option<Done> {
         .exit(Exit::NotReached),
         (state, _) if !state.is_terminal() => return None,
         (_, Some(problem)) => problem.clone().into(),
-        (state, None) => Failure::new(format!(
-            "Its operation ended: {}.",
-            wording::operation_state(state)
-        ))
-        .what(format!("{} did not get the change", subject()))
-        .next(format!("bronzectl operation show {}", operation.id)),
+        (_, None) => Failure::new(ending(operation))
+            .what(format!("the change of {} did not succeed", subject()))
+            .next(format!("bronzectl operation show {}", operation.id)),
     };
     Some(Err(failure))
+}
+
+/// Why the operation of a plan has not ended well.
+pub fn ending(operation: &Operation) -> String {
+    let Some(last) = operation.attempts.iter().flatten().last() else {
+        return "It was closed before anything was sent.".to_owned();
+    };
+    match last
+        .response
+        .as_ref()
+        .map_or("transport", |response| &response.class)
+    {
+        "accepted" => {
+            "The machine took the configuration, and then was not healthy or showed another one."
+                .to_owned()
+        }
+        "transport" => {
+            "The answer was lost, and the machine was not seen healthy with the configuration."
+                .to_owned()
+        }
+        class => format!("When it was sent, {}.", wording::response(class)),
+    }
 }
 
 /// A plan's state, or what it waits for.
@@ -159,9 +178,11 @@ pub fn plans(s: &Session, plans: &[Got<Plan>]) -> Done {
         || {
             let (mut now, mut operations) = (Vec::new(), Vec::new());
             for release in &releases {
-                now.extend(s.list(routes::ListPlans, &[("release", release.as_str())])?);
-                operations
-                    .extend(s.list(routes::ListOperations, &[("release", release.as_str())])?);
+                let (only, clear) = ([("release", release.as_str())], |_: &Failure| {
+                    progress.bar.finish_and_clear()
+                });
+                now.extend(s.list(routes::ListPlans, &only).inspect_err(clear)?);
+                operations.extend(s.list(routes::ListOperations, &only).inspect_err(clear)?);
             }
             now.retain(|plan| plans.iter().any(|wanted| wanted.id == plan.id));
             if now.len() < plans.len() {
@@ -174,6 +195,12 @@ pub fn plans(s: &Session, plans: &[Got<Plan>]) -> Done {
                     .iter()
                     .find(|one| one.subject.plan == Some(plan.id))
                 {
+                    Some(operation)
+                        if operation.state == OperationState::Unresolved
+                            && settling::lost(operation).is_none() =>
+                    {
+                        ("not decided yet", None)
+                    }
                     Some(operation) => (
                         wording::operation_state(operation.state),
                         outcome(s, operation),
@@ -230,14 +257,17 @@ impl<'a> Progress<'a> {
     }
 
     fn show(&mut self, lines: Vec<(PlanId, String, bool)>) {
+        if self.bar.is_finished() {
+            self.bar.reset();
+        }
         let mut open = Vec::new();
         for (plan, line, ended) in lines {
             if !ended && !self.bar.is_hidden() {
-                open.push(line);
+                open.push(format!("{:10}{line}", ""));
             } else if self.said.insert(plan, line.clone()).as_ref() != Some(&line) {
                 let now = chrono::Local::now().format("%H:%M:%S");
                 self.bar
-                    .suspend(|| self.s.out.note(format!("{line}  {now}")));
+                    .suspend(|| self.s.out.note(format!("  {now}{line}")));
             }
         }
         if open.len() > Self::SHOWN {

@@ -20,12 +20,15 @@ Each command names the next one. Nothing is sent to a machine before somebody ap
 
 /// Change control for Talos Linux machines
 #[derive(Parser)]
-#[command(name = "bronzectl", version, after_help = START)]
+#[command(name = "bronzectl", version, after_help = START, disable_help_flag = true)]
 pub struct Line {
     #[command(subcommand)]
     command: Command,
     #[command(flatten)]
     pub options: Options,
+    /// Print help; `bronzectl help COMMAND` has the rare options too
+    #[arg(long, short, global = true, action = clap::ArgAction::HelpShort)]
+    help: Option<bool>,
 }
 
 #[derive(Subcommand)]

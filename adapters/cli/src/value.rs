@@ -32,7 +32,7 @@ fn rule(name: &str) -> &'static str {
         "smbios-uuid-form" => "a UUID with hyphens",
         "source-name-form" => "1 to 63 of a-z, 0-9 and inner hyphens",
         "talos-cluster-id-form" => "the cluster id that `talosctl get info` prints",
-        "talos-endpoint-form" => "an address as 10.0.0.21 or 10.0.0.21:50000",
+        "talos-endpoint-form" => "written as 10.0.0.21 or 10.0.0.21:50000",
         "title-form" => "a text of 1 to 256 bytes",
         _ => "a short text of printable characters",
     }

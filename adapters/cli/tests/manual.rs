@@ -130,7 +130,7 @@ fn arguments<'a>(all: impl Iterator<Item = &'a Arg>) -> String {
     }
 }
 
-// covers: OPS-DOC-1 (every command, flag and problem code of bronzectl is documented)
+// covers-part: OPS-DOC-1 (every command, flag and problem code of bronzectl is documented)
 #[test]
 fn the_reference_has_every_command_flag_and_problem_code() {
     let all = built();
@@ -204,7 +204,7 @@ fn unknown(all: &Command, page: &str) -> Vec<String> {
         .collect()
 }
 
-// covers: OPS-DOC-1 (every command and flag of bronzectl that a page names exists)
+// covers-part: OPS-DOC-1 (every command and flag of bronzectl that a page names exists)
 #[test]
 fn the_pages_name_no_command_or_flag_that_does_not_exist() {
     let all = built();

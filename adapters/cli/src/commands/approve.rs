@@ -147,10 +147,9 @@ fn waiting(s: &Session) -> Done {
         &["CHANGE", "CLUSTER", "MACHINES", "WHAT", "EFFECT", "EXPIRES"],
         rows,
     );
-    s.out.next(format!(
-        "bronzectl approve {} --wait    # shows the change, then asks",
-        s.out.id(first)
-    ));
+    s.out.note("`approve` shows a change before it asks.");
+    s.out
+        .next(format!("bronzectl approve {} --wait", s.out.id(first)));
     Ok(())
 }
 

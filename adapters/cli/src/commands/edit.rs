@@ -132,7 +132,7 @@ impl Edit {
             });
             let Err(failure) = stored else { return stored };
             notice = format!(
-                "This text was not stored. Change it to try again, or leave it as it is to give up.\n{}",
+                "This text was not stored. Change it to try again, or leave it as it is to give up.\n{}\nLines are counted from below this one.",
                 failure.details().join("\n")
             );
             refused = Some(failure);
@@ -175,6 +175,11 @@ impl Edit {
             self.name
         ));
         let mut drafting = Drafting::current_or_new(s, cluster, &title)?;
+        if self.title.is_some() && drafting.draft.title != title {
+            s.out.note(
+                "Your open draft keeps its title. `bronzectl draft new TITLE` begins another one.",
+            );
+        }
         let update = drafting.change(
             routes::PutDraftFragment::new(drafting.draft.id, self.name.clone()),
             &body,
@@ -246,8 +251,10 @@ fn opened(s: &Session, path: &Path, notice: &str, text: &str) -> Done<String> {
         .status()
         .is_ok_and(|status| status.success())
     {
-        return Err(Failure::new("The editor ended with an error.")
-            .next("Name your editor in the variable EDITOR."));
+        return Err(
+            Failure::new("The editor was interrupted, or ended with an error.")
+                .next("Try again. The variable EDITOR names your editor."),
+        );
     }
     let saved = value::file(path)?;
     Ok(saved

@@ -178,7 +178,7 @@ pub fn mark(s: &Session, ingestion: IngestionId, places: &[String]) -> Done {
         .rev()
         .take_while(|event| event.kind != EventKind::Job(JobEventKind::Marked));
     match since.find(|event| matches!(event.kind, EventKind::Job(JobEventKind::MarkRefused | JobEventKind::ResumeFailed))) {
-        Some(refused) => Err(Failure::new(bronzeward_client::wording::event(refused)).what("nothing was moved to OpenBao")
+        Some(refused) => Err(Failure::new(match refused.data.get("rule").and_then(|rule| rule.as_str()) { Some(rule) => format!("A place was refused by the rule {rule}."), None => bronzeward_client::wording::event(refused) }).what("nothing was moved to OpenBao")
             .next("Name a place that holds a text, as machine/files/0/content. Or give the import up, and start it with --secret PLACE.")),
         None => Ok(()),
     }
@@ -194,9 +194,9 @@ struct Review {
 
 impl Review {
     const STORE: &str = "Store it";
-    const STORE_ALL: &str =
-        "Store it, and ask about further machines only where a value may be a secret";
+    const STORE_ALL: &str = "Store it, and ask again only about likely secrets";
     const SHOW: &str = "Show the text";
+    const COMMENTS: &str = "Show it with its comments";
     const NAME: &str = "Name a further secret";
     const GIVE_UP: &str = "Give the import up";
 
@@ -260,13 +260,19 @@ impl Review {
                     Self::STORE,
                     Self::STORE_ALL,
                     Self::SHOW,
+                    Self::COMMENTS,
                     Self::NAME,
                     Self::GIVE_UP,
                 ],
             )? {
                 Self::STORE => return Ok(true),
                 Self::STORE_ALL => self.trusting = true,
-                Self::SHOW => s.out.note(text()?),
+                // Most of a generated configuration is examples in comments.
+                Self::SHOW => text()?
+                    .lines()
+                    .filter(|line| line.trim_start().starts_with(|c| c != '#'))
+                    .for_each(|line| s.out.note(line)),
+                Self::COMMENTS => s.out.note(text()?),
                 Self::NAME => places.push(s.typed("Its place, as machine/files/0/content:")?),
                 _ => return Ok(false),
             }

@@ -39,6 +39,11 @@ impl Log {
         let principal = self.by.as_ref().and_then(|by| PrincipalId::parse(by).ok());
         let named = self.by.filter(|_| principal.is_none());
         let since = joined(self.since.map(|time| time.0));
+        let subject = |id: &String| match s.called(id) {
+            // No list of approvals could complete the start of one.
+            name if name != *id || id.starts_with("apr_") => name,
+            _ => s.out.id(id),
+        };
         // The server knows neither names nor subjects as filters.
         let bound = self
             .listing
@@ -72,7 +77,7 @@ impl Log {
                         s.called(act.principal),
                         joined(act.role),
                         wording::act(&act.action),
-                        joined(act.subjects.iter().map(|subject| s.called(subject))),
+                        joined(act.subjects.iter().map(subject)),
                     ])
                 })
             })

@@ -144,7 +144,11 @@ impl Command {
                 listing,
             } => timeline(s, &machine.find(s)?.body, newest, &listing),
             Self::Readings { machine, listing } => {
-                let machine = machine.find(s)?.id;
+                let recorded = machine.find(s)?;
+                let (machine, cluster) = (
+                    recorded.id,
+                    s.read(routes::ReadCluster::new(recorded.cluster))?,
+                );
                 listing.show(s, "readings", &["TIME", "READ", "TALOS", "SHOWED"], &|| {
                     rows(
                         s.first(
@@ -157,7 +161,7 @@ impl Command {
                                 value::time(&one.at),
                                 wording::purpose(one.purpose).into(),
                                 joined(&one.running_version),
-                                showed(one),
+                                showed(one, &recorded, &cluster.talos_cluster_id),
                             ])
                         },
                     )
@@ -236,7 +240,25 @@ fn timeline(s: &Session, machine: &Machine, newest: bool, listing: &Listing) -> 
     })
 }
 
-pub fn showed(reading: &Observation) -> String {
+fn showed(reading: &Observation, machine: &Machine, cluster_id: &str) -> String {
+    let identity = reading.identity.iter().flat_map(|it| {
+        [
+            (
+                "UUID",
+                &it.smbios_uuid,
+                machine.hardware.smbios_uuid.as_deref(),
+            ),
+            (
+                "node id",
+                &it.talos_node_id,
+                machine.hardware.talos_node_id.as_deref(),
+            ),
+            ("cluster id", &it.talos_cluster_id, Some(cluster_id)),
+        ]
+    });
+    let strange = identity.filter_map(|(what, shown, recorded)| {
+        (shown.as_deref()? != recorded?).then(|| format!("another {what}: {}", joined(shown)))
+    });
     let health = reading.health.iter().map(|health| {
         format!(
             "{}, {}",
@@ -251,12 +273,14 @@ pub fn showed(reading: &Observation) -> String {
             etcd.alarm.then(|| "an alarm".into()),
         ]
     });
-    let mut parts: Vec<_> = health
+    let mut parts: Vec<_> = strange
+        .chain(health)
         .chain(etcd.flatten())
         .chain(
             reading
                 .unread
                 .iter()
+                .filter(|unread| unread.code != "not-asked")
                 .map(|unread| wording::unread(&unread.code).to_string()),
         )
         .collect();

@@ -1,6 +1,6 @@
 //! The way back after a restore.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_client::api::bodies::machine::ScopeState;
 use bronzeward_client::api::bodies::recovery::{
@@ -158,7 +158,7 @@ fn lack(s: &Session, scope: &MachineScope) -> (String, Option<String>) {
         (ScopeStep::Account, _) if lacks.end.is_some() => {
             ("ready to settle".into(), "recovery settle --all".into())
         }
-        (ScopeStep::Account, Some(time)) if lacks.start.is_some() => (
+        (ScopeStep::Account, Some(time)) => (
             format!(
                 "a request from before may still land; it needs a reading after {}",
                 value::time(time)
@@ -184,6 +184,10 @@ fn lack(s: &Session, scope: &MachineScope) -> (String, Option<String>) {
                 ),
             )
         }
+        (ScopeStep::Mark, _) if lacks.missing.as_ref().is_none_or(Vec::is_empty) => (
+            "settled, ready to check".into(),
+            "recovery check --all".into(),
+        ),
         (ScopeStep::Mark, _) => (
             missing(state, lacks.missing.as_deref().unwrap_or_default()),
             "recovery check --all".into(),
@@ -211,10 +215,7 @@ fn status(s: &Session, recovery: &Recovery) {
     if recovery.mode == RecoveryMode::Normal {
         return s.out.say("Bronzeward is not in recovery.");
     }
-    let (mut groups, mut commands) = (
-        BTreeMap::<_, Vec<_>>::new(),
-        std::collections::BTreeSet::new(),
-    );
+    let (mut groups, mut commands) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
     for scope in &recovery.machines {
         let (text, command) = lack(s, scope);
         groups
@@ -265,13 +266,13 @@ impl Step {
                 })
             })
         };
-        let mut told = Vec::new();
+        let mut told = BTreeSet::new();
         let (due, early) = follow::until(s, "bronzectl recovery status", || {
             let due = self.due(s, ScopeStep::Account)?;
             let early = due.iter().filter(|scope| {
                 scope.state == ScopeState::PreRestoreUnaccounted && readings(scope).is_none()
             });
-            let early: Vec<_> = early.map(|scope| s.called(scope.machine)).collect();
+            let early: BTreeSet<_> = early.map(|scope| s.called(scope.machine)).collect();
             if wait && !early.is_empty() && early != told {
                 let floor = s.read(routes::ReadServer)?.settle_floor_seconds;
                 s.out.note(format!(

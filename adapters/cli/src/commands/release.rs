@@ -40,7 +40,7 @@ pub fn find(s: &Session, given: &str) -> Done<ReleaseId> {
 }
 
 pub fn title(s: &Session, release: &Release) -> Done<String> {
-    Ok(s.read(routes::ReadDraft::new(release.draft))?.body.title)
+    Ok(s.with_names(&s.read(routes::ReadDraft::new(release.draft))?.title))
 }
 
 /// The latest operation of a release that stops the rest of it.
@@ -106,7 +106,13 @@ impl Command {
                         ),
                         (
                             "Machines",
-                            joined(release.machines.iter().map(|one| s.called(one.machine))),
+                            joined(
+                                release
+                                    .machines
+                                    .iter()
+                                    .map(|one| s.called(one.machine))
+                                    .collect::<std::collections::BTreeSet<_>>(),
+                            ),
                         ),
                         (
                             "Left out",

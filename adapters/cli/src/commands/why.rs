@@ -109,7 +109,8 @@ fn unplanned(s: &Session, machine: &Machine, last: Option<&Plan>) -> Done<Standi
         );
     }
     if let Some(operation) = last.and_then(|plan| plan.committed_operation) {
-        let now = s.read(routes::ReadOperation { operation })?.state;
+        let read = s.read(routes::ReadOperation { operation })?;
+        let now = read.state;
         let word = wording::operation_state(now);
         if !now.is_terminal() {
             return Ok(stands(
@@ -121,7 +122,7 @@ fn unplanned(s: &Session, machine: &Machine, last: Option<&Plan>) -> Done<Standi
         } else if now != OperationState::Completed {
             return Ok(stands(
                 word,
-                "Its last change did not end well.",
+                &crate::follow::ending(&read),
                 "Look at what happened. Then correct the change, or plan it again.",
                 format!("operation show {operation}"),
             ));
@@ -200,7 +201,7 @@ pub fn run(s: &Session, machine: &Got<Machine>) -> Done {
         return Ok(());
     }
     lines.extend([
-        ("by", frozen(s, machine)),
+        ("note", frozen(s, machine)),
         ("seen", seen(machine)),
         ("next", format!("{}\n{command}", advice.next)),
     ]);
@@ -229,6 +230,7 @@ fn holder(s: &Session, operation: &Operation, advice: &mut Advice) -> Done<Strin
             let from = super::operation::evidence(s, operation, attempt.id)?
                 .err()
                 .unwrap_or("It can be settled now.".into());
+            "A recovery-admin has to settle it.".clone_into(&mut advice.next);
             return Ok(format!("A request to {machine} got no answer. {from}"));
         }
         let (next, verb) = match operation.attempts.as_ref().is_none_or(Vec::is_empty) {
@@ -261,6 +263,10 @@ fn seen(machine: &Machine) -> String {
     let Some(seen) = &machine.observed else {
         return "never".to_owned();
     };
+    let held = machine
+        .waiting_for
+        .as_ref()
+        .is_some_and(|waits| waits.operation.is_some());
     let what = match (&machine.open_drift, seen.release, &machine.applied) {
         (Some(drift), ..) => drift
             .cause
@@ -269,7 +275,9 @@ fn seen(machine: &Machine) -> String {
         (None, Some(release), Some(applied)) if release != applied.release => {
             "the wanted configuration"
         }
-        (None, None, _) if seen.text_differs != Some(true) => "another configuration",
+        // A file that was accepted as it is matches no release either.
+        (None, None, _) if held => "a configuration that is not the wanted one",
+        (None, None, _) => return value::relative(&seen.at),
         (None, ..) => "the configuration that was last applied",
     };
     format!("{}, with {what}", value::relative(&seen.at))

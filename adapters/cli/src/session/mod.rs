@@ -262,7 +262,7 @@ impl Session {
         self.epoch.replace(epoch);
     }
 
-    /// The command line that goes on where this one got no answer, if it wrote anything.
+    /// The command line that goes on where this one got no answer, if anything may be written.
     pub fn again(&self) -> Option<String> {
         let mut words = vec!["bronzectl".to_owned()];
         if self.options.key.is_none() {
@@ -273,6 +273,6 @@ impl Session {
                 .skip(1)
                 .map(|word| value::quoted(&word.to_string_lossy())),
         );
-        (!self.written.borrow().is_empty()).then(|| words.join(" "))
+        (self.options.key.is_some() || !self.written.borrow().is_empty()).then(|| words.join(" "))
     }
 }

@@ -9,6 +9,7 @@ pub mod dependency;
 pub mod draft;
 pub mod drift;
 pub mod edit;
+mod history;
 pub mod import;
 pub mod importing;
 pub mod log;

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use bronzeward_postgres::session::{ConnectError, Settings, Tls};
+use bronzeward_postgres::session::{AddressError, ConnectError, Settings, Tls};
 
 use crate::config::Database;
 use crate::run::{ServeError, part};
@@ -12,12 +12,15 @@ use crate::run::{ServeError, part};
 /// them, and again at each connection.
 pub fn sessions(database: &Database) -> Result<Settings, ServeError> {
     let mut settings =
-        Settings::parse(&database.dsn).map_err(|refused| part("database.dsn", refused.rule()))?;
+        Settings::parse(&database.dsn).map_err(|refused| part("database.dsn", broken(refused)))?;
     settings.connections = database.connections;
     settings.lifetime = database.max_lifetime.0;
     if let Some(tls) = &database.tls {
         if settings.tls != Tls::default() {
-            return Err(part("database.tls", "stands in database.dsn as well"));
+            return Err(part(
+                "database.tls",
+                "must not stand in database.dsn as well",
+            ));
         }
         settings.tls = tls.asked();
     }
@@ -35,6 +38,13 @@ pub fn sessions(database: &Database) -> Result<Settings, ServeError> {
     Ok(settings)
 }
 
+const fn broken(error: AddressError) -> &'static str {
+    match error {
+        AddressError::Form => "must be a PostgreSQL connection string",
+        AddressError::Mode => "must have one of libpq's words as its sslmode",
+    }
+}
+
 fn password(file: &Path) -> Option<Vec<u8>> {
     let judged = bronzeward_files::read_judged(file).ok()?;
     let end = judged.secret.iter().rposition(|byte| *byte != b'\n');
@@ -45,15 +55,15 @@ fn unusable(error: ConnectError) -> ServeError {
     match error {
         ConnectError::ClientCertificate => part(
             "database.tls.certFile",
-            "holds no certificate that can be used",
+            "must hold a certificate that can be used",
         ),
         ConnectError::ClientKey => part(
             "database.tls.keyFile",
-            "holds no key that fits the certificate",
+            "must hold a key that fits the certificate",
         ),
         _ => part(
             "database.tls.caFile",
-            "holds no certificate that can be used, or is missing and the system trusts nobody",
+            "must hold a usable certificate; without it the system must trust somebody",
         ),
     }
 }

@@ -12,6 +12,8 @@ use bronzeward_words::rules::Rules;
 use crate::config::Config;
 use crate::run::{ServeError, part};
 
+pub(crate) const REACHED: &str = "must be an https address, or http to a host of plainHTTPHosts";
+
 pub(crate) fn identity_provider<R: Rules>(
     config: &Config,
     rules: R,
@@ -26,13 +28,13 @@ pub(crate) fn identity_provider<R: Rules>(
         display_claim: oidc.display_claim.clone(),
         max_token_lifetime: Span::from(oidc.max_token_lifetime.0),
         refuse_id_tokens: oidc.refuse_id_tokens,
-        authorities: authorities.map_err(|_| part("auth.oidc.caFile", "cannot be read"))?,
+        authorities: authorities.map_err(|_| part("auth.oidc.caFile", "must be readable"))?,
         system_authorities: oidc.system_authorities,
         plain_http_hosts: oidc.plain_http_hosts.iter().cloned().collect(),
     };
     bronzeward_oidc::Provider::with_rules(settings, rules).map_err(|error| match error {
-        SettingsError::Issuer => part("auth.oidc.issuer", "may not be reached"),
-        SettingsError::DiscoveryUrl => part("auth.oidc.discoveryURL", "may not be reached"),
+        SettingsError::Issuer => part("auth.oidc.issuer", REACHED),
+        SettingsError::DiscoveryUrl => part("auth.oidc.discoveryURL", REACHED),
         SettingsError::Authorities => part("auth.oidc.caFile", "holds PEM certificates"),
         SettingsError::SystemAuthorities => part(
             "auth.oidc.systemAuthorities",

@@ -24,16 +24,16 @@ pub fn endpoint(provider: &Provider) -> Result<Endpoint, ServeError> {
         },
         ..Settings::new("")
     };
-    let path = "is no path of A-Z a-z 0-9 . _ - between slashes";
+    let path = "must be a path of A-Z a-z 0-9 . _ - between slashes";
     Endpoint::new(&settings).map_err(|refused| match refused {
-        SettingsError::Authority => part("provider.caFile", "cannot be read or is no certificate"),
+        SettingsError::Authority => part("provider.caFile", "must be a readable certificate"),
         SettingsError::Namespace => part("provider.namespace", path),
         SettingsError::Mount => part(
             "provider.mounts",
             "are two paths of A-Z a-z 0-9 . _ - between slashes",
         ),
         SettingsError::Address | SettingsError::PlainHttp | SettingsError::Client => {
-            part("provider.address", "may not be reached or is malformed")
+            part("provider.address", crate::identity::REACHED)
         }
     })
 }

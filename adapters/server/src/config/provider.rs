@@ -208,7 +208,7 @@ impl Provider {
         let mut seen = BTreeSet::new();
         for (place, file) in self.token_files() {
             if !seen.insert(file) {
-                faults.add(place, "is another identity's file");
+                faults.add(place, "must be no other identity's file");
             }
             if let Err(refusal) = bronzeward_files::check(file, self.token_file_modes.into()) {
                 faults.add(place, refusal.rule());

@@ -149,3 +149,17 @@ async fn the_systems_authorities_are_trusted_where_the_switch_says_so() {
         assert!(ended.unwrap().success(), "{switch}");
     }
 }
+
+#[tokio::test]
+async fn signing_in_trusts_the_same_authorities_and_never_leaves_tls() {
+    let ours = authority();
+    let (issuer, _) = provider(&ours, "localhost").await;
+    for (pem, trusted) in [(None, false), (Some(ours.pem()), true)] {
+        let (address, client) = Provider::new(trusting(&issuer, pem))
+            .unwrap()
+            .for_signing_in();
+        assert_eq!(client.get(&address).send().await.is_ok(), trusted);
+        let plain = client.get(address.replace("https", "http")).send().await;
+        assert!(plain.unwrap_err().is_builder());
+    }
+}

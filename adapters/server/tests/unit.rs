@@ -51,7 +51,8 @@ fn the_unit_says_each_thing_once_and_starts_a_command_that_there_is() {
     for (section, key, _) in unit() {
         assert!(["Unit", "Service", "Install"].contains(&section.as_str()));
         let repeated = !seen.insert((section, key.clone()));
-        assert!(!repeated || key == "LoadCredential", "{key} stands twice");
+        let is_a_list = ["LoadCredential", "SystemCallFilter"].contains(&key.as_str());
+        assert!(!repeated || is_a_list, "{key} stands twice");
     }
     let command = values("ExecStart");
     assert!(Cli::try_parse_from(command[0].split(' ')).is_ok());

@@ -1,0 +1,1 @@
+"""Makes packages, archives, image and chart of programs that are built already."""

@@ -1,0 +1,1 @@
+"""The packages as an operator meets them. `./dev test packages` runs these."""

@@ -69,7 +69,7 @@ provider:                               # OpenBao
   #   method: approle                   # or kubernetes
   #   mount: approle                    # below auth/
   #   roles: {ingestion: ID, compiler: ID, executor: ID, metadata: ID, report: ID}  # ids or names
-  #   secretIdFiles: {ingestion: FILE, compiler: FILE, executor: FILE, metadata: FILE}  # AppRole
+  #   secretIdFiles: {ingestion: FILE, compiler: FILE, executor: FILE, metadata: FILE, report: FILE}  # AppRole
   #   tokenFile: FILE                   # Kubernetes: the service account's token
 
 renderer:                               # Talos's own library, in confined processes

@@ -100,6 +100,20 @@ def test_help_and_the_files_for_peers_are_installed_and_name_no_place_of_the_bui
     assert (share / "bronzeward/openbao/policies/bw-executor.hcl").is_file()
 
 
+def test_the_installed_configuration_shows_every_key_of_the_reference(installed: Debian) -> None:
+    text = (installed.root / CONFIG).read_text()
+    shown = yaml.safe_load(re.sub(r"^( *)# ( *[a-z]\w*:)", r"\1\2", text, flags=re.MULTILINE))
+    page = (installed.root / "usr/share/doc/bronzeward/reference/configuration.md").read_text()
+    keys = re.findall(r"^\| `(\S+)` \|.*\|.*\|$", page, re.MULTILINE)
+    assert "execution.planDefaults.maxAttempts" in keys
+    for key in keys:
+        blocks = [shown]
+        # As `database.tls.{certFile,keyFile}`. Members of a list's entries are told in words.
+        for names in key.split("."):
+            blocks = [one[name] for one in blocks if one for name in names.strip("{}").split(",")]
+        assert None not in blocks, key
+
+
 # covers: OPS-PKG-6 (secrets as systemd and Kubernetes lay them are taken, and refused where others can read them)
 def test_a_credential_is_taken_with_either_mode_of_systemd_and_refused_when_all_can_read_it(
     work: Path, installed: Debian, peers: Evaluation

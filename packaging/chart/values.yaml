@@ -50,7 +50,7 @@ config:
     drain: 5s
 
 recovery:
-  # The start after a restored backup: one replica, with --recovery-start.
+  # The start after a restored backup: one replica at most, with --recovery-start.
   start: false
 
 listen:

@@ -109,6 +109,6 @@ execution:                              # sending approved changes, and reading 
 # operations:                           # probes and metrics, without a credential
 #   listen: 127.0.0.1:9464              # keep it off public networks
 #   interval: 15s                       # how long counts and answers of peers are kept
-#   drain: 0s                           # how long requests are still taken after SIGTERM
+#   drain: 0s                           # how long requests are still taken after SIGTERM; the unit allows 15s
 
 # log: {format: json}                   # or text

@@ -39,7 +39,7 @@ def begun(folder: Path) -> Iterator[Installation]:
     install: Words = [
         # Cargo's copy of the repository goes with the test. The libraries that are compiled already
         # are used, and the programs beside them are left alone.
-        *("nice", "bwrap", "--dev-bind", "/", "/", "--bind", fetched, home / "git"),
+        *("bwrap", "--dev-bind", "/", "/", "--bind", fetched, home / "git"),
         *("--unshare-pid", "--proc", "/proc", "--die-with-parent", "--chdir", CHECKOUT),
         *("--setenv", "CARGO_BUILD_BUILD_DIR", PROGRAMS.parent),
         *(*words, "--debug", "--quiet", "--root", folder, "--target-dir", folder / "target"),

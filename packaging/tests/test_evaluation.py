@@ -53,7 +53,7 @@ def test_it_is_up_within_a_minute_on_loopback_and_down_leaves_nothing(
         shell, browser = evaluation.shell, Browser()
         page = browser.press(browser.open(evaluation.address), "h-approver")
         assert time.monotonic() - began < 60
-        assert "approver" in browser.open(f"{evaluation.address}/me").text
+        assert "h-approver" in browser.open(f"{evaluation.address}/me").text
         for text in (evaluation.guide.splitlines()[0], page.text):
             assert all(limit in text for limit in LIMITS)
 

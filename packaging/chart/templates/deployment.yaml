@@ -22,6 +22,8 @@ spec:
     spec:
       serviceAccountName: {{ include "bronzeward.name" . }}
       automountServiceAccountToken: {{ eq (dig "provider" "auth" "method" "" .Values.config) "kubernetes" }}
+      # The longest drain, and open requests after it. A server ends by itself as soon as it can.
+      terminationGracePeriodSeconds: 330
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}

@@ -64,11 +64,14 @@ impl<'a> Drafting<'a> {
     pub fn create(s: &'a Session, cluster: ClusterId, title: &str) -> Done<Self> {
         let title = value::text("The title", title)?;
         // A repeated request is answered with the draft as it was at first.
-        Self::read(
-            s,
-            s.write(routes::CreateDraft, &CreateDraft { cluster, title })?
-                .id,
-        )
+        // Where an earlier run under this key discarded it, asking again takes the next key.
+        let body = CreateDraft { cluster, title };
+        loop {
+            let made = Self::read(s, s.write(routes::CreateDraft, &body)?.id)?;
+            if made.draft.state != DraftState::Discarded {
+                return Ok(made);
+            }
+        }
     }
 
     pub fn remember(&self) {

@@ -18,7 +18,7 @@ pub struct Publishing {
     #[arg(long)]
     pub plan: bool,
     #[command(flatten)]
-    planning: Planning,
+    pub planning: Planning,
 }
 
 impl Publishing {

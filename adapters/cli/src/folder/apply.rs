@@ -2,15 +2,17 @@
 
 use std::path::PathBuf;
 
+use bronzeward_client::api::bodies::draft::DraftEntry;
 use bronzeward_client::api::routes;
 use bronzeward_client::wording::count;
+use bronzeward_words::id::ClusterId;
 use clap::Args;
 
 use super::compare::{Compared, Difference, compare};
-use super::files;
 use super::fill::{discard, fill};
 use super::secrets::{self, Found};
 use super::standing::Standing;
+use super::{Folder, files};
 use crate::drafting::Drafting;
 use crate::failure::{Done, Failure, What};
 use crate::publish::Publishing;
@@ -59,10 +61,20 @@ impl Apply {
         notes.iter().for_each(|note| s.out.note(note));
         if differences.is_empty() && proposed.is_empty() {
             s.out.say(format!(
-                "Nothing to do: the folder is what {} has published.",
+                "Nothing to change: the folder is what {} has published.",
                 cluster.name
             ));
-            return Ok(());
+            return self.plan_again(s, cluster.id);
+        }
+        if self.publish
+            && !proposed
+                .iter()
+                .all(|entry| self.decides(&folder, &standing, entry))
+        {
+            return Err(
+                Failure::new("Your open draft holds changes that are not the folder's.")
+                    .next("Publish or discard it first.\nbronzectl draft show"),
+            );
         }
         let removed = joined(
             differences
@@ -75,7 +87,7 @@ impl Apply {
         }
         if !proposed.is_empty() {
             s.out.note(format!(
-                "Going on with your draft, which holds {} already.",
+                "Going on with your draft, which keeps its title and holds {} already.",
                 count(proposed.len(), "change")
             ));
         }
@@ -109,6 +121,39 @@ impl Apply {
             discard(s, &mut drafting, &done);
         }
         done
+    }
+
+    /// Whether the folder has the last word on what a draft's entry is about.
+    fn decides(&self, folder: &Folder, standing: &Standing, entry: &DraftEntry) -> bool {
+        let manifest = &folder.manifest;
+        match entry {
+            DraftEntry::ImportBase(_) => false,
+            _ if self.prune => true,
+            DraftEntry::Fragment(one) => folder
+                .fragments
+                .keys()
+                .any(|name| name.as_str() == one.name),
+            DraftEntry::Profile(one) => manifest
+                .profiles
+                .keys()
+                .any(|name| name.as_str() == one.name),
+            DraftEntry::Assignment(one) => manifest
+                .machines
+                .keys()
+                .any(|name| standing.machines.get(name) == Some(&one.machine)),
+        }
+    }
+
+    /// An earlier run may have ended between publishing and planning.
+    fn plan_again(&self, s: &Session, cluster: ClusterId) -> Done {
+        if !self.publishing.plan {
+            return Ok(());
+        }
+        let newest = [("cluster", cluster.as_str()), ("order", "newest")];
+        let release = s.first(Some(1), routes::ListReleases, &newest)?.pop();
+        release.map_or(Ok(()), |release| {
+            self.publishing.planning.run(s, &release, &[], None)
+        })
     }
 
     fn title(&self, differences: &[Difference]) -> String {

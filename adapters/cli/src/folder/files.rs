@@ -1,7 +1,8 @@
 //! Reads a folder as people and their editors save it, and writes its files.
 
 use std::fs;
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind, Write};
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use bronzeward_words::Layer;
@@ -54,10 +55,22 @@ pub fn document(file: &Path) -> Done<Node> {
     }
 }
 
+/// Whole or not at all: YAML that is cut off often still reads. A link and a mode stay.
 pub fn write(file: &Path, text: &str) -> Done {
-    let made = file.parent().map_or(Ok(()), fs::create_dir_all);
-    made.and_then(|()| fs::write(file, text))
-        .map_err(|error| Failure::file(file, &error))
+    let replace = || -> io::Result<()> {
+        let file = fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
+        let folder = file.parent().unwrap_or(Path::new("."));
+        fs::create_dir_all(folder)?;
+        let mode =
+            fs::metadata(&file).map_or(fs::Permissions::from_mode(0o666), |old| old.permissions());
+        let mut new = tempfile::Builder::new()
+            .permissions(mode)
+            .tempfile_in(folder)?;
+        new.write_all(text.as_bytes())?;
+        new.persist(&file)?;
+        Ok(())
+    };
+    replace().map_err(|error| Failure::file(file, &error))
 }
 
 pub fn called(path: &Path) -> String {

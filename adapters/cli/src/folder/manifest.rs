@@ -244,13 +244,16 @@ impl Manifest {
         )
     }
 
-    /// Where only what fragments declare has changed, the rest of `old` stays with its comments.
+    /// Where only what fragments declare has changed, the rest of `old` stays, and all comments.
     pub fn written_over(&self, old: &str) -> String {
         let mut inside = false;
-        let kept = old.lines().filter(|line| {
+        let kept = old.lines().filter_map(|line| {
             inside = line.starts_with("fragments:")
                 || inside && (line.is_empty() || line.starts_with(' '));
-            !inside
+            match inside {
+                true => line.find(" #").map(|at| &line[at + 1..]),
+                false => Some(line),
+            }
         });
         let new = kept.flat_map(|line| [line, "\n"]).collect::<String>() + &self.declarations();
         let says_this = |text: &&str| match yaml::parse(text).as_deref() {

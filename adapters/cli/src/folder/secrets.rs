@@ -10,7 +10,7 @@ use super::compare::spots;
 use super::manifest::Declared;
 use super::{Folder, files, yaml};
 use crate::failure::{Done, Failure};
-use crate::value::quoted;
+use crate::value::{joined, quoted};
 
 /// What the server leaves of a comment that tells a secret.
 const TAKEN_OUT: &str = "(taken out: it held a secret)";
@@ -35,13 +35,13 @@ pub fn meant(documents: &[yaml::Node], given: &str) -> Vec<String> {
 pub fn marks(folder: &Folder, given: &[String]) -> Done<Marks> {
     let mut marks = Marks::new();
     for (number, one) in (1..).zip(given) {
-        let mut found = false;
+        let mut found = Vec::new();
         for (name, fragment) in &folder.fragments {
             let paths = meant(
                 &fragment.documents,
                 one.strip_prefix(&format!("{name}:")).unwrap_or(one),
             );
-            found |= !paths.is_empty();
+            found.extend(paths.iter().map(|path| format!("{name}:{path}")));
             for (path, node) in yaml::places(&fragment.documents) {
                 if paths.contains(&path) && node.reference().is_none() {
                     marks.entry(name.clone()).or_default().push(path);
@@ -56,10 +56,16 @@ pub fn marks(folder: &Folder, given: &[String]) -> Done<Marks> {
                     .entry(name.clone())
                     .or_default()
                     .push(inner.to_owned());
-                found = true;
+                found.push(one.clone());
             }
         }
-        if !found {
+        if found.len() > 1 {
+            return Err(Failure::usage(format!(
+                "--secret fits several places. Name one of {}.",
+                joined(found)
+            )));
+        }
+        if found.is_empty() {
             return Err(Failure::usage(format!(
                 "No fragment has the place of --secret number {number}. Write one as machine.files[0].content."
             )));

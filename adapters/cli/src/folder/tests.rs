@@ -128,7 +128,7 @@ fn a_fault_in_a_folder_is_named_by_place_and_rule_and_never_by_its_value() {
 #[test]
 fn a_manifest_reads_back_and_keeps_its_comments_when_declarations_change() {
     let of = |text: &str| Manifest::read(&yaml::parse(text).unwrap()[0]).unwrap();
-    let old = "cluster: 'a: b' # ours\nfragments:\n  f:\n    notSecret: ['a.b[0]']\n    \
+    let old = "cluster: 'a: b' # ours\nfragments:\n  f:\n    notSecret: ['a.b[0]'] # a demo\n    \
         references: {x/y: {kind: string, version: 2, encoding: base64}}\n    \
         embedded: {'doc[0]/a': json}\n# racks\nprofiles: {'null': [007]}\nmachines: {m: {profiles: [p]}}\n";
     let mut manifest = of(old);
@@ -140,7 +140,10 @@ fn a_manifest_reads_back_and_keeps_its_comments_when_declarations_change() {
     );
     let new = manifest.written_over(old);
     assert!(
-        of(&new) == manifest && new.contains("# ours") && new.contains("# racks"),
+        of(&new) == manifest
+            && new.contains("# ours")
+            && new.contains("# a demo")
+            && new.contains("# racks"),
         "{new}"
     );
 }

@@ -22,6 +22,11 @@ pub fn effects(plans: &[Got<Plan>]) -> String {
         .any(|plan| plan.evidence.changes.is_none() || plan.evidence.unseen_overwrite == Some(true))
     {
         "effect not known".to_owned()
+    } else if sending
+        .iter()
+        .any(|plan| plan.mode == Some(PlanMode::Staged))
+    {
+        "needs a reboot".to_owned()
     } else {
         wording::effects(sending.into_iter().flat_map(|plan| changes(plan)))
     }
@@ -31,11 +36,13 @@ pub fn effects(plans: &[Got<Plan>]) -> String {
 pub fn show(s: &Session, plans: &[Got<Plan>], diff: bool) {
     let mut ways: BTreeMap<_, Vec<&Plan>> = BTreeMap::new();
     for plan in plans {
-        ways.entry((plan.operation, plan.mode, wording::plan_kind(plan)))
+        // Changes that are not known are not known to be equal.
+        let apart = plan.evidence.changes.is_none().then_some(plan.id);
+        ways.entry((plan.operation, plan.mode, wording::plan_kind(plan), apart))
             .or_default()
             .push(plan);
     }
-    for ((kind, mode, what), plans) in ways {
+    for ((kind, mode, what, _), plans) in ways {
         for mut group in wording::group(
             plans
                 .iter()
@@ -118,7 +125,7 @@ fn warnings(plan: &Plan) -> Vec<String> {
         ),
         (
             at_once && evidence.suggested_mode == Some(PlanMode::Staged),
-            "A part needs a reboot, and Talos may refuse it. Plan it with --mode staged.",
+            "A part needs a reboot, so Talos refuses it or follows it only later. Plan it with --mode staged.",
         ),
         (
             at_once && evidence.suggested_mode == Some(PlanMode::Try),

@@ -106,9 +106,13 @@ impl Out {
     pub fn data(&self, body: &Value) -> bool {
         match self.format {
             Format::Table | Format::Markdown => return false,
-            Format::Json => emit(true, &format!("{body:#}")),
+            Format::Json => emit(true, &json_text(body)),
             Format::Yaml => {
-                let yaml = serde_saphyr::to_string(body).unwrap_or_else(|_| body.to_string());
+                let yaml = serde_saphyr::to_string(body)
+                    .ok()
+                    .filter(|yaml| !yaml.contains(is_unseen));
+                // JSON is YAML too.
+                let yaml = yaml.unwrap_or_else(|| json_text(body));
                 emit(true, &format!("---\n{}", yaml.trim_end()));
             }
             Format::Name => {
@@ -223,11 +227,24 @@ impl Out {
 
 /// Titles, reasons and values are other people's text, and must not steer an approver's terminal.
 pub fn harmless(text: &str) -> String {
-    let steers = |c: char| {
-        c.is_control() && !matches!(c, '\n' | '\t')
-            || matches!(c, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-    };
-    text.replace(steers, "\u{fffd}")
+    text.replace(is_unseen, "\u{fffd}")
+}
+
+fn is_unseen(c: char) -> bool {
+    c.is_control() && !matches!(c, '\n' | '\t')
+        || matches!(c, '\u{61c}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
+}
+
+/// The same value, with such characters as escapes.
+pub fn json_text(body: &Value) -> String {
+    let mut text = String::new();
+    for c in format!("{body:#}").chars() {
+        match is_unseen(c) {
+            true => text += &format!("\\u{:04x}", u32::from(c)),
+            false => text.push(c),
+        }
+    }
+    text
 }
 
 pub fn markdown(cell: &str) -> String {

@@ -192,26 +192,35 @@ impl Planning {
             .filter(|plan| is_open(plan))
             .map(|plan| (*plan).clone())
             .collect();
-        if let Some(same) = replaced
-            .iter()
-            .find(|plan| plan.operation == kind && self.fits(plan, machine))
-        {
-            return Ok(same.clone());
-        }
         let create = |mode| {
             s.write(
                 routes::CreatePlan,
                 &self.request(release, machine, kind, mode),
             )
         };
-        let mut plan = create(self.mode.unwrap_or(PlanMode::NoReboot))?;
+        let kept = |mode: Option<PlanMode>| {
+            earlier.iter().find(|plan| {
+                is_open(plan)
+                    && plan.operation == kind
+                    && self.fits(plan, machine)
+                    && mode.zip(plan.mode).is_none_or(|(asked, has)| asked == has)
+            })
+        };
+        let made = |mode| {
+            kept(mode).map_or_else(
+                || create(mode.unwrap_or(PlanMode::NoReboot)),
+                |same| Ok((*same).clone()),
+            )
+        };
+        let mut plan = made(self.mode)?;
         // Only a plan says which mode suits its change.
-        if let Some(suits) = plan
-            .evidence
-            .suggested_mode
-            .filter(|suits| kind.sends() && self.mode.is_none() && plan.mode != Some(*suits))
-        {
-            replaced.push(std::mem::replace(&mut plan, create(suits)?));
+        if let Some(suits) = plan.evidence.suggested_mode.filter(|_| {
+            self.mode.is_none()
+                && plan.mode == Some(PlanMode::NoReboot)
+                && plan.state == PlanState::Proposed
+        }) {
+            replaced.retain(|old| old.id != plan.id);
+            replaced.push(std::mem::replace(&mut plan, made(Some(suits))?));
         }
         let reason = value::reason(&format!("replaced by {}", plan.id))?;
         for old in replaced.iter().filter(|old| old.id != plan.id) {
@@ -240,10 +249,6 @@ impl Planning {
             .chain([(self.max_requests, plan.max_attempts)])
             .filter_map(|(asked, has)| asked.zip(has))
             .all(|(asked, has)| asked == has)
-            && self
-                .mode
-                .zip(plan.mode)
-                .is_none_or(|(asked, has)| asked == has)
             && !(self.allow_two_etcd_members && plan.allow_two_etcd_members == Some(false))
             && plan.drift_record == machine.open_drift.as_ref().map(|drift| drift.revision)
             && plan.route.split(' ').next() == Some(&machine.talos_endpoint)

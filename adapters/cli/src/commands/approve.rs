@@ -20,7 +20,7 @@ use crate::{change, follow};
 
 #[derive(Args)]
 pub struct Review {
-    /// A release or a plan: its identifier, or the start of it
+    /// A release, or plans with commas between them: identifiers, or their starts
     change: Option<String>,
     /// Only the plans of these machines
     #[arg(long, value_delimiter = ',', requires = "change", add = shell::machines())]
@@ -68,6 +68,11 @@ impl Review {
                     .then(|| format!(" --machine {}", self.machine.join(","))),
             );
             match open {
+                // With --yes nobody looks again, and the release may have other plans by then.
+                true if !s.attended() => s.out.next(format!(
+                    "bronzectl approve {} --wait",
+                    joined(plans.iter().map(|plan| plan.id)).replace(' ', "")
+                )),
                 true => s
                     .out
                     .next(format!("bronzectl approve {given}{only} --wait")),
@@ -201,6 +206,13 @@ impl Approve {
 
     fn approve(&self, s: &Session, plans: &[Got<Plan>]) -> Done {
         let release = plans[0].release;
+        if let Some([one, _]) = plans
+            .windows(2)
+            .find(|pair| pair[0].machine == pair[1].machine)
+        {
+            return Err(Failure::new(format!("{} has more than one plan of this release.", s.called(one.machine))).what("nothing was approved")
+.next(format!("Cancel one, or approve plans by their identifiers.\nbronzectl plan list --release {release}")));
+        }
         self.review.show(s, plans)?;
         let known = release::failure(s, release)?;
         if let Some(failed) = &known {

@@ -280,6 +280,11 @@ fn agreed(s: &Session, found: &talosctl::Found, question: &str) -> Done {
     });
     s.out
         .table(&["NAME", "TYPE", "ADDRESS", "PLATFORM"], rows.collect());
+    for node in found.nodes.iter().filter(|node| {
+        node.uuid.is_none() && node.platform != bronzeward_words::Platform::Container
+    }) {
+        s.out.warn(format!("talosctl named no UUID for {}. If `talosctl get systeminformation` shows one, stop here: it cannot be added later.", node.address));
+    }
     s.confirm(format!(
         "{question} {}?",
         count(found.nodes.len(), "machine")

@@ -17,7 +17,9 @@ use super::common::{Secrets, taken};
 use super::selection::{self, Use};
 use super::shell;
 use crate::drafting::Drafting;
-use crate::failure::{Done, Failure, What};
+use crate::failure::{Done, Exit, Failure, What};
+use crate::folder::manifest::Declared;
+use crate::folder::yaml;
 use crate::session::Session;
 use crate::{home, value};
 
@@ -113,23 +115,38 @@ impl Edit {
                 return Err(failure);
             }
             text = saved;
-            let stored = selection::fragment(s, cluster, self.name.as_str()).and_then(|now| {
-                let untouched = before
-                    .as_ref()
-                    .is_some_and(|before| before.document == text);
-                if now.as_ref().map(|now| now.id) == before.as_ref().map(|before| before.id) {
-                    return self.store(s, cluster, before.as_ref(), &text);
-                } else if untouched {
-                    return Ok(false);
-                }
-                before = now;
-                Err(
+            let mut store = || {
+                selection::fragment(s, cluster, self.name.as_str()).and_then(|now| {
+                    let untouched = before
+                        .as_ref()
+                        .is_some_and(|before| before.document == text);
+                    if now.as_ref().map(|now| now.id) == before.as_ref().map(|before| before.id) {
+                        return self.store(s, cluster, before.as_ref(), &text);
+                    } else if untouched {
+                        return Ok(false);
+                    }
+                    before = now;
+                    Err(
                     Failure::new("Somebody changed the fragment meanwhile.").next(format!(
                         "Bring their change into this text:\nbronzectl fragment history {} --diff",
                         self.name
                     )),
                 )
-            });
+                })
+            };
+            let mut stored = store();
+            while let Err(failure) = &stored
+                && matches!(failure.exit, Exit::NoAnswer | Exit::NotSignedIn)
+            {
+                s.out.note(failure.details().join("\n"));
+                if !s.agrees(
+                    "Your text is kept while you mend that in another terminal. Try again?",
+                    true,
+                )? {
+                    break;
+                }
+                stored = store();
+            }
             let Err(failure) = stored else { return stored };
             notice = format!(
                 "This text was not stored. Change it to try again, or leave it as it is to give up.\n{}\nLines are counted from below this one.",
@@ -154,13 +171,15 @@ impl Edit {
         if same {
             return Ok(false);
         }
-        let declarations = before.map(|before| {
-            let mut declared = before.declarations.clone();
-            declared.references.retain(|name, _| text.contains(name));
-            Declarations {
-                references: Some(declared.references),
-                embedded: Some(declared.embedded),
-            }
+        let served = before.map(|before| &before.declarations);
+        let declared = served.cloned().map(Declared::of).unwrap_or_default();
+        // The server says what is wrong with a text that cannot be read.
+        let references = yaml::parse(text)
+            .ok()
+            .map(|documents| declared.references_in(&documents));
+        let declarations = Some(Declarations {
+            references: references.or(served.map(|served| served.references.clone())),
+            embedded: served.map(|served| served.embedded.clone()),
         });
         let body = PutFragment {
             layer,

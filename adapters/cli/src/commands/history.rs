@@ -74,7 +74,11 @@ fn showed(reading: &Observation, machine: &Machine, cluster_id: &str) -> String 
         ]
     });
     let strange = identity.filter_map(|(what, shown, recorded)| {
-        (shown.as_deref()? != recorded?).then(|| format!("another {what}: {}", joined(shown)))
+        let (shown, _) = shown
+            .as_deref()
+            .zip(recorded)
+            .filter(|(shown, recorded)| shown != recorded)?;
+        Some(format!("another {what}: {shown}"))
     });
     let health = reading.health.iter().map(|health| {
         format!(

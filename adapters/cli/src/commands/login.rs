@@ -58,6 +58,12 @@ impl Login {
         context.token_file = None;
         let s = Session::of(options, name, context)?;
         if s.options.token_file.is_none() {
+            if std::env::var_os("BRONZECTL_TOKEN").is_some_and(|token| !token.is_empty()) {
+                return Err(Failure::new(
+                    "BRONZECTL_TOKEN is set, and would be used in place of your sign-in.",
+                )
+                .next("unset BRONZECTL_TOKEN"));
+            }
             device_flow(&s).what("you are not signed in")?;
         }
         match s.read(routes::ReadIdentity) {
@@ -170,7 +176,7 @@ fn device_flow(s: &Session) -> Done {
             Refusal::ExpiredToken => "The code has expired.",
             _ => "The identity provider does not take the code any more.",
         })
-        .next(format!("bronzectl login {}", s.context.server)),
+        .next("Run the same command again for a new code."),
         _ => provider_is_silent(),
     })?;
     let issuer = Issuer {

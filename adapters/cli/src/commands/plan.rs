@@ -78,14 +78,19 @@ impl Only {
     }
 }
 
-/// One plan or those of a release, by machine and then newest first.
+/// The named plans or those of a release, by machine and then newest first.
 pub fn of_change(s: &Session, given: &str, machines: &[String]) -> Done<Vec<Got<Plan>>> {
     let mut plans = match given.starts_with("pln_") {
-        true => vec![s.read(routes::ReadPlan::new(s.id(
-            "plan",
-            routes::ListPlans,
-            given,
-        )?))?],
+        true => given
+            .split(',')
+            .map(|one| {
+                s.read(routes::ReadPlan::new(s.id(
+                    "plan",
+                    routes::ListPlans,
+                    one,
+                )?))
+            })
+            .collect::<Done<Vec<_>>>()?,
         false => {
             let release = s.read(routes::ReadRelease::new(release::find(s, given)?))?;
             s.list(
@@ -94,6 +99,9 @@ pub fn of_change(s: &Session, given: &str, machines: &[String]) -> Done<Vec<Got<
             )?
         }
     };
+    if plans.iter().any(|plan| plan.release != plans[0].release) {
+        return Err(Failure::usage("The plans belong to different releases."));
+    }
     if let Some(first) = plans.first().filter(|_| !machines.is_empty()) {
         let all = s.machines(first.cluster)?;
         let only = machines

@@ -118,6 +118,6 @@ impl Api {
 
 fn print(s: &Session, body: &serde_json::Value) {
     if !s.out.data(body) {
-        s.out.line(format!("{body:#}"));
+        s.out.line(crate::out::json_text(body));
     }
 }

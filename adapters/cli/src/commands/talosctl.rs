@@ -36,7 +36,7 @@ pub struct Node {
     pub address: String,
     pub platform: Platform,
     id: String,
-    uuid: Option<String>,
+    pub uuid: Option<String>,
     serial: Option<String>,
 }
 

@@ -124,6 +124,11 @@ pub struct Session {
     names: RefCell<BTreeMap<String, String>>,
 }
 
+fn is_local(url: &Url) -> bool {
+    let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
+    host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback())
+}
+
 impl Session {
     pub fn open(options: Options) -> Done<Self> {
         let mut config = Config::read()?;
@@ -190,9 +195,8 @@ impl Session {
         let url = url.ok_or_else(|| {
             Failure::usage("An address is written https://HOST, without user or password.")
         })?;
-        let host = url.host_str().unwrap_or_default().trim_matches(['[', ']']);
-        let local = host == "localhost" || host.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
-        if url.scheme() == "http" && !local && !self.context.plain_http {
+
+        if url.scheme() == "http" && !is_local(&url) && !self.context.plain_http {
             return Err(Failure::usage(
                 "With http:// the token would cross the network unencrypted.",
             )
@@ -212,7 +216,11 @@ impl Session {
             .connect_timeout(Duration::from_secs(10))
             .timeout(Duration::from_secs(60));
         let mut trusted = Vec::new();
-        if self.checked(address)?.scheme() == "https" {
+        let url = self.checked(address)?;
+        if is_local(&url) {
+            builder = builder.no_proxy();
+        }
+        if url.scheme() == "https" {
             let system = rustls_native_certs::load_native_certs().certs.into_iter();
             let usable =
                 system.filter(|one| rustls::RootCertStore::empty().add(one.clone()).is_ok());

@@ -1,5 +1,6 @@
 //! Signing in by the device flow, and out again.
 
+use std::cell::Cell;
 use std::time::Duration;
 
 use bronzeward_client::api::routes;
@@ -57,6 +58,12 @@ impl Login {
         context.token_file = None;
         let s = Session::of(options, name, context)?;
         if s.options.token_file.is_none() {
+            if std::env::var_os("BRONZECTL_TOKEN").is_some_and(|token| !token.is_empty()) {
+                return Err(Failure::new(
+                    "BRONZECTL_TOKEN is set, and would be used in place of your sign-in.",
+                )
+                .next("unset BRONZECTL_TOKEN"));
+            }
             device_flow(&s).what("you are not signed in")?;
         }
         match s.read(routes::ReadIdentity) {
@@ -150,16 +157,26 @@ fn device_flow(s: &Session) -> Done {
         .exchange_device_access_token(&code)
         .add_extra_param("code_verifier", verifier.secret());
     let patience: Duration = code.expires_in().min(s.options.timeout);
-    let answer =
-        s.runtime
-            .block_on(request.request_async(&http, tokio::time::sleep, Some(patience)));
+    let interval = Cell::new(code.interval());
+    let pause = |length: Duration| {
+        if interval.replace(length) < length {
+            s.out.note(format!(
+                "The identity provider is busy. Asking every {} s.",
+                length.as_secs()
+            ));
+        }
+        tokio::time::sleep(length)
+    };
+    let answer = s
+        .runtime
+        .block_on(request.request_async(&http, pause, Some(patience)));
     let answer = answer.map_err(|error| match error {
         RequestTokenError::ServerResponse(said) => signed_out(match said.error() {
             Refusal::AccessDenied => "The sign-in was refused.",
             Refusal::ExpiredToken => "The code has expired.",
             _ => "The identity provider does not take the code any more.",
         })
-        .next(format!("bronzectl login {}", s.context.server)),
+        .next("Run the same command again for a new code."),
         _ => provider_is_silent(),
     })?;
     let issuer = Issuer {

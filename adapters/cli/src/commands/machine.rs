@@ -1,15 +1,16 @@
 //! Machines.
 
 use bronzeward_client::api::bodies::machine::{
-    CreateMachine, DecommissionMachine, Freeze, Machine, Observation, ReplaceMachineName,
-    ReplaceTalosEndpoint, Unfreeze,
+    CreateMachine, DecommissionMachine, Freeze, Machine, ReplaceMachineName, ReplaceTalosEndpoint,
+    Unfreeze,
 };
 use bronzeward_client::api::{Timestamp, routes};
 use bronzeward_client::wording;
-use bronzeward_words::{Platform, TimelineKind};
+use bronzeward_words::Platform;
 use clap::{ArgGroup, Args, Subcommand};
 
-use super::common::{Confirmation, Listing, NEWEST, OneMachine, Reason, SomeMachines, rows};
+use super::common::{Confirmation, Listing, OneMachine, Reason, SomeMachines, rows};
+use super::history::{readings, timeline};
 use super::shell;
 use crate::failure::{Done, Refusals, What};
 use crate::planning::behind;
@@ -143,26 +144,7 @@ impl Command {
                 newest,
                 listing,
             } => timeline(s, &machine.find(s)?.body, newest, &listing),
-            Self::Readings { machine, listing } => {
-                let machine = machine.find(s)?.id;
-                listing.show(s, "readings", &["TIME", "READ", "TALOS", "SHOWED"], &|| {
-                    rows(
-                        s.first(
-                            listing.bound(),
-                            routes::ListObservations { machine },
-                            &[NEWEST],
-                        )?,
-                        |one| {
-                            Ok(vec![
-                                value::time(&one.at),
-                                wording::purpose(one.purpose).into(),
-                                joined(&one.running_version),
-                                showed(one),
-                            ])
-                        },
-                    )
-                })
-            }
+            Self::Readings { machine, listing } => readings(s, &machine.find(s)?.body, &listing),
             Self::Freeze { machines, note } => {
                 let body = Freeze {
                     reason: noted(note)?,
@@ -211,57 +193,6 @@ fn each(
         s.out.note("No machine needs that.");
     }
     refusals.end(&s.out)
-}
-
-fn timeline(s: &Session, machine: &Machine, newest: bool, listing: &Listing) -> Done {
-    listing.show(s, "entries", &["TIME", "BY", "WHAT"], &|| {
-        // A limit keeps the newest entries, in either order.
-        let mut entries = s.first(
-            listing.bound(),
-            routes::ReadTimeline::new(machine.id),
-            &[NEWEST],
-        )?;
-        entries
-            .retain(|entry| !s.out.for_people() || entry.kind != TimelineKind::ObservationStarted);
-        if !newest {
-            entries.reverse();
-        }
-        rows(entries, |entry| {
-            Ok(vec![
-                value::time(&entry.at),
-                s.by(&entry.by),
-                s.with_names(&wording::entry(entry)),
-            ])
-        })
-    })
-}
-
-pub fn showed(reading: &Observation) -> String {
-    let health = reading.health.iter().map(|health| {
-        format!(
-            "{}, {}",
-            health.stage,
-            if health.ready { "ready" } else { "not ready" }
-        )
-    });
-    let etcd = reading.etcd.iter().flat_map(|etcd| {
-        [
-            Some(wording::count(etcd.members.len(), "etcd member")),
-            etcd.learner.then(|| "a learner".into()),
-            etcd.alarm.then(|| "an alarm".into()),
-        ]
-    });
-    let mut parts: Vec<_> = health
-        .chain(etcd.flatten())
-        .chain(
-            reading
-                .unread
-                .iter()
-                .map(|unread| wording::unread(&unread.code).to_string()),
-        )
-        .collect();
-    parts.dedup();
-    joined(parts)
 }
 
 pub fn state(s: &Session, machine: &Machine) -> Done<&'static str> {

@@ -1,6 +1,7 @@
 //! Where the files are that a configuration names.
 
 use std::ffi::OsString;
+use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use super::{Config, Faults, Provider};
@@ -23,6 +24,24 @@ pub(super) fn resolve(config: &mut Config, folder: &Path, credentials: Option<Os
         }
     }
     faults
+}
+
+impl Config {
+    /// The places of files that a service's passing user cannot read: they are not among its
+    /// credentials, and their owner alone may read them. `own` is the configuration's file.
+    pub(crate) fn closed_to_a_service(mut self, own: &Path) -> Vec<&'static str> {
+        let Some(credentials) = std::env::var_os(CREDENTIALS) else {
+            return Vec::new();
+        };
+        let mut own = own.to_owned();
+        let mut files = paths(&mut self);
+        files.push(("file", &mut own));
+        files.retain(|(place, file)| {
+            let closed = file.metadata().is_ok_and(|file| file.mode() & 0o044 == 0);
+            closed && !file.starts_with(&credentials) && *place != "provider.reportTokenFile"
+        });
+        files.into_iter().map(|(place, _)| place).collect()
+    }
 }
 
 fn paths(config: &mut Config) -> Vec<(&'static str, &mut PathBuf)> {

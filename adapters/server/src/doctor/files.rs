@@ -26,7 +26,16 @@ pub(super) fn look(file: &Path, report: &mut Report) -> Option<Config> {
         );
     }
     match &examined {
-        Ok(_) => report.ok("configuration", "keys, values and files are in order"),
+        Ok(config) => {
+            report.ok("configuration", "keys, values and files are in order");
+            for place in config.clone().closed_to_a_service(file) {
+                report.warn(
+                    place,
+                    "only its owner can read it, and the service may run as somebody else",
+                    "Pass a secret by LoadCredential. Give any other file the mode 0644.",
+                );
+            }
+        }
         Err(faults) => {
             for fault in &faults.0 {
                 report.fail(&fault.place, format!("rule: {}", fault.rule), "");

@@ -120,3 +120,24 @@ fn pages_need_an_origin_unless_the_server_listens_on_loopback() {
         );
     }
 }
+
+#[test]
+fn a_file_that_the_service_could_not_read_is_warned_of() {
+    let folder = tempfile::tempdir().unwrap();
+    let (file, secrets) = (
+        folder.path().join("config.yaml"),
+        folder.path().join("secrets"),
+    );
+    fs::write(&file, WHOLE.split("  signIn").next().unwrap()).unwrap();
+    for (mode, credentials, warned) in [
+        (0o600, &*secrets, true),
+        (0o644, &*secrets, false),
+        (0o600, folder.path(), false),
+    ] {
+        fs::set_permissions(&file, Permissions::from_mode(mode)).unwrap();
+        let mut command = bronzeward(&["check-config", "--config"]);
+        command.arg(&file).env("CREDENTIALS_DIRECTORY", credentials);
+        let said = String::from_utf8(bronzeward_harness::process::run(command).unwrap()).unwrap();
+        assert_eq!(said.contains("warn  file"), warned, "{said}");
+    }
+}

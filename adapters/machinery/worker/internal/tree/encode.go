@@ -21,7 +21,7 @@ const rewrites = 8
 // refused: a value must never change on its way through a text.
 func Write(documents []*yaml.Node) (string, error) {
 	text, read, err := writeAndRead(documents)
-	if err != nil && quoteKept(documents) {
+	if err != nil && restyle(documents) {
 		text, read, err = writeAndRead(documents)
 	}
 
@@ -63,18 +63,21 @@ func writeAndRead(documents []*yaml.Node) (string, []*yaml.Node, error) {
 	return text, read, nil
 }
 
-// quoteKept puts block scalars that end in empty lines into double quotes: before a
-// comment, the encoder writes one empty line more, which would be the value's.
-func quoteKept(documents []*yaml.Node) bool {
+// restyle gives another style to block scalars into whose value the encoder would write an empty
+// line: those that end in empty lines, before a comment, and folded ones with an indented line.
+func restyle(documents []*yaml.Node) bool {
 	found := false
 
 	for _, n := range documents {
 		if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 && strings.HasSuffix(n.Value, "\n\n") {
 			n.Style = n.Style&yaml.TaggedStyle | yaml.DoubleQuotedStyle
 			found = true
+		} else if n.Style&yaml.FoldedStyle != 0 && (strings.Contains(n.Value, "\n ") || strings.Contains(n.Value, "\n\t")) {
+			n.Style = n.Style&yaml.TaggedStyle | yaml.LiteralStyle
+			found = true
 		}
 
-		found = quoteKept(n.Content) || found
+		found = restyle(n.Content) || found
 	}
 
 	return found

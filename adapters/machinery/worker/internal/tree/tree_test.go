@@ -239,6 +239,13 @@ func (w *writer) scalar(indent string) {
 
 func pick(r *rand.Rand, forms ...string) string { return forms[r.IntN(len(forms))] }
 
+func TestAFoldedTextWithAnIndentedLineKeepsItsValue(t *testing.T) {
+	text := "a: >\n  first\n  line\n    indented\n  last\nb: 1\n"
+	if got := again(t, text); !reflect.DeepEqual(decoded(t, text), decoded(t, got)) {
+		t.Fatalf("%s", got)
+	}
+}
+
 func TestAliasesMergesAndLocalTagsAreKept(t *testing.T) {
 	text := "a: &x\n  b: 1\nc: *x\nd:\n  <<: *x\n  e: !bwref some/name\nf: [*x, *x]\n"
 	if got := again(t, text); got != text {

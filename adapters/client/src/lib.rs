@@ -7,6 +7,7 @@ mod answer;
 mod brings;
 mod call;
 mod error;
+pub mod leaves;
 mod raw;
 pub mod settling;
 pub mod suspects;

@@ -2,7 +2,7 @@
 //!
 //! The server has taken out what it is sure of. A wrong guess here costs one question.
 
-use saphyr_parser::{Event, Parser};
+use crate::leaves::{self, Leaf};
 
 /// Members whose values are random and public.
 const PUBLIC: [&str; 9] = [
@@ -24,67 +24,19 @@ pub struct Suspect {
     pub value: String,
 }
 
-enum Step {
-    /// In a mapping; none where a key comes next.
-    Key(Option<String>),
-    Position(usize),
-}
-
 /// Values with a random word in them, and files that consist of one word.
 pub fn suspects(text: &str) -> Vec<Suspect> {
-    let (mut found, mut path) = (Vec::new(), Vec::new());
-    let mut document = 0;
-    for (event, _) in Parser::new_from_str(text).map_while(Result::ok) {
-        match event {
-            Event::MappingStart(..) => path.push(Step::Key(None)),
-            Event::SequenceStart(..) => path.push(Step::Position(0)),
-            Event::MappingEnd | Event::SequenceEnd => {
-                path.pop();
-                document += usize::from(path.is_empty());
-                advance(&mut path);
-            }
-            Event::Alias(_) => advance(&mut path),
-            Event::Scalar(value, _, _, tag) => {
-                let key = match path.last_mut() {
-                    Some(Step::Key(key @ None)) => {
-                        *key = Some(value.into_owned());
-                        continue;
-                    }
-                    Some(Step::Key(Some(key))) => key.as_str(),
-                    Some(Step::Position(_)) | None => "",
-                };
-                if tag.is_none() && suspect(key, &value) {
-                    found.push(Suspect {
-                        place: place(document, &path),
-                        value: value.into_owned(),
-                    });
-                }
-                advance(&mut path);
-            }
-            _ => {}
-        }
-    }
+    let asked = |leaf: &Leaf| {
+        let key = leaf.path.rsplit('/').next().unwrap_or_default();
+        !leaf.withheld && suspect(key, &leaf.value)
+    };
+    let found = leaves::of(text).into_iter().filter(asked);
     found
-}
-
-fn advance(path: &mut [Step]) {
-    match path.last_mut() {
-        Some(Step::Key(key)) => *key = None,
-        Some(Step::Position(position)) => *position += 1,
-        None => {}
-    }
-}
-
-fn place(document: usize, path: &[Step]) -> String {
-    let steps = path.iter().map(|step| match step {
-        Step::Key(key) => key
-            .as_deref()
-            .unwrap_or_default()
-            .replace('~', "~0")
-            .replace('/', "~1"),
-        Step::Position(position) => position.to_string(),
-    });
-    format!("doc[{document}]/{}", steps.collect::<Vec<_>>().join("/"))
+        .map(|leaf| Suspect {
+            place: leaf.path,
+            value: leaf.value,
+        })
+        .collect()
 }
 
 fn suspect(key: &str, value: &str) -> bool {

@@ -67,11 +67,25 @@ function update(old, fresh) {
   for (const gone of left) gone.remove();
 }
 
-/** @param {Element} root */
-const toApprove = (root) =>
-  [...root.querySelectorAll('[action$="/approve"] [name=chosen]')].map((one) =>
-    one.getAttribute('value'),
+/**
+ * Whether a form would come to stand for more than the person has read.
+ * @param {HTMLFormElement} fresh
+ */
+function grows(fresh) {
+  const old = main.querySelector(`form[action="${fresh.getAttribute('action')}"]`);
+  if (!old) return false;
+  const had = new Set([...old.querySelectorAll('input')].map((one) => one.name + one.value));
+  const gained = [...fresh.querySelectorAll('input')].filter(
+    (one) => !had.has(one.name + one.value),
   );
+  // A new failure is shown at once, but approving does not yet count it as seen.
+  const approves = old.matches('[action$="/approve"]');
+  for (const one of gained) if (approves && one.name === 'failure') one.remove();
+  const binding = old.closest('details:not([open])')
+    ? /epoch/
+    : /epoch|chosen|machine|release|failure/;
+  return gained.some((one) => one.isConnected && binding.test(one.name));
+}
 
 /** @param {string} text */
 function say(text) {
@@ -91,11 +105,7 @@ async function read() {
     const fresh = page.querySelector('main');
     if (!answer.ok || answer.redirected || !fresh) throw new Error('not this page');
     if (submitted) return;
-    // The button never comes to approve more than the person has read.
-    const seen = toApprove(main);
-    if (seen.length && toApprove(fresh).some((plan) => !seen.includes(plan))) {
-      return say('More plans: reload');
-    }
+    if ([...fresh.querySelectorAll('form')].some(grows)) return say('Out of date: reload');
     localise(fresh);
     update(main, fresh);
     readAt = new Date();

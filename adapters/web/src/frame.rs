@@ -90,6 +90,25 @@ struct Frame<'a> {
     notice: Option<&'a str>,
 }
 
+/// Spells out characters that have no width or turn a text round: with them a value would read
+/// otherwise than it is sent.
+fn legible(html: String) -> String {
+    let unseen = [
+        '\u{61c}'..='\u{61c}',
+        '\u{200b}'..='\u{200f}',
+        '\u{202a}'..='\u{202e}',
+        '\u{2060}'..='\u{2069}',
+        '\u{feff}'..='\u{feff}',
+    ];
+    unseen
+        .into_iter()
+        .flatten()
+        .fold(html, |html, letter| match html.contains(letter) {
+            true => html.replace(letter, &letter.escape_unicode().to_string()),
+            false => html,
+        })
+}
+
 pub async fn around(State(site): State<Arc<Site>>, request: Request, next: Next) -> Response {
     let origin = request.headers().get(header::ORIGIN);
     let ours = origin.is_some_and(|origin| *origin == site.settings.address);
@@ -106,7 +125,7 @@ pub async fn around(State(site): State<Arc<Site>>, request: Request, next: Next)
             notice: site.settings.notice.as_deref(),
         };
         response = match frame.render() {
-            Ok(html) => (parts, Html(html)).into_response(),
+            Ok(html) => (parts, Html(legible(html))).into_response(),
             Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
         };
     }

@@ -1,9 +1,9 @@
 //! The pages, rendered from what the public API answers to the token of who asks.
 
+mod behind;
 mod failure;
 mod form;
 mod frame;
-mod leaves;
 mod names;
 mod screens;
 mod show;
@@ -45,6 +45,7 @@ struct Site {
     settings: Settings,
     api: Client,
     provider: sign_in::Provider,
+    compared: behind::Compared,
 }
 
 /// Answers every path; one that it does not know has a page that says so.
@@ -57,6 +58,7 @@ pub fn router(settings: Settings) -> Result<Router, ClientError> {
     let site = Arc::new(Site {
         api: Client::over(own, &settings.api)?,
         provider: sign_in::Provider::default(),
+        compared: behind::Compared::default(),
         settings,
     });
     let asset = |kind: &'static str, text: &'static str| {

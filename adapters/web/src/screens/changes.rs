@@ -8,6 +8,7 @@ use bronzeward_client::api::routes;
 use bronzeward_client::wording;
 
 use super::change;
+use crate::behind;
 use crate::failure::Result;
 use crate::frame::Page;
 use crate::names::Names;
@@ -35,6 +36,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
         ),
         change::open_plans(&visit, ""),
     )?;
+    behind::ignore_form(&visit, &mut names.machines, &plans).await?;
     let mut rows = Vec::new();
     for release in &releases.items {
         let draft = visit.read(routes::ReadDraft::new(release.draft)).await?;

@@ -2,7 +2,7 @@
 //!
 //! A reading keeps no text. So the difference is known only once the machine was imported again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use axum::response::Redirect;
@@ -13,6 +13,7 @@ use bronzeward_client::api::bodies::machine::Machine;
 use bronzeward_client::api::bodies::operation::Operation;
 use bronzeward_client::api::bodies::plan::{CreatePlan, Plan};
 use bronzeward_client::api::{Text, routes};
+use bronzeward_client::leaves::{self, Leaf};
 use bronzeward_client::wording;
 use bronzeward_words::id::{MachineId, ReleaseId};
 use bronzeward_words::{
@@ -23,7 +24,6 @@ use super::{change, import};
 use crate::failure::Result;
 use crate::form::Form;
 use crate::frame::Page;
-use crate::leaves::{self, Leaf};
 use crate::names::Names;
 use crate::show;
 use crate::submitted::{Submitted, malformed};
@@ -55,7 +55,7 @@ struct Compared {
     /// By field, what was applied and what is there.
     differ: BTreeMap<String, [Option<String>; 2]>,
     /// An import leaves out what fragments give, so nothing is known of these fields.
-    of_fragments: Vec<String>,
+    of_fragments: BTreeSet<String>,
 }
 
 pub async fn show(visit: Visit) -> Result<Page> {
@@ -199,7 +199,7 @@ fn compare(sides: [&[Leaf]; 2], given: &[Leaf]) -> Compared {
     let given: Vec<_> = given.iter().map(Leaf::keys).collect();
     let mut compared = Compared {
         differ: BTreeMap::new(),
-        of_fragments: Vec::new(),
+        of_fragments: BTreeSet::new(),
     };
     for (side, other) in [(0, 1), (1, 0)] {
         for leaf in sides[side] {
@@ -208,7 +208,7 @@ fn compare(sides: [&[Leaf]; 2], given: &[Leaf]) -> Compared {
                 (one.value == leaf.value || one.withheld || leaf.withheld) && one.keys() == keys
             };
             if given.contains(&keys) {
-                compared.of_fragments.extend((side == 0).then_some(field));
+                compared.of_fragments.insert(field);
             } else if !sides[other].iter().any(same) {
                 let value = if leaf.withheld {
                     "withheld"

@@ -9,11 +9,12 @@ use bronzeward_client::api::bodies::operation::Operation;
 use bronzeward_client::api::bodies::plan::Plan;
 use bronzeward_client::api::bodies::timeline::{TimelineEntry, TimelinePage};
 use bronzeward_client::api::{Text, routes};
-use bronzeward_client::wording;
+use bronzeward_client::{settling, wording};
 use bronzeward_words::id::MachineId;
-use bronzeward_words::{TimelineKind, WaitingCondition as For};
+use bronzeward_words::{AppliedSource, TimelineKind, WaitingCondition as For};
 
 use super::change;
+use crate::behind;
 use crate::failure::{Failure, Result};
 use crate::form::Form;
 use crate::frame::Page;
@@ -31,6 +32,7 @@ struct Shown<'a> {
     machine: &'a Machine,
     version: Option<String>,
     sentence: String,
+    seen: &'static str,
     ways_on: Vec<Link>,
     plans: &'a [Plan],
     last: Option<&'a Operation>,
@@ -50,12 +52,13 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .await?
         .items
         .pop();
-    let (machine, mut names, timeline, readings) = tokio::try_join!(
+    let (mut machine, mut names, timeline, readings) = tokio::try_join!(
         visit.read(routes::ReadMachine::new(id)),
         Names::read(&visit),
         timeline(&visit, id),
         visit.page(routes::ListObservations::new(id), &[], "", 5),
     )?;
+    behind::ignore_form(&visit, std::slice::from_mut(&mut machine), &plans).await?;
     let people = timeline
         .items
         .iter()
@@ -81,7 +84,8 @@ pub async fn show(visit: Visit) -> Result<Page> {
             .into_iter()
             .find_map(|one| one.running_version),
         sentence: sentence(&names, &machine, &plans, running.is_some()),
-        ways_on: ways_on(&machine, running),
+        seen: seen(&machine, running.is_some()),
+        ways_on: ways_on(&machine, &plans, running),
         plans: &plans,
         last: last.as_ref(),
         forms: if gone {
@@ -151,24 +155,46 @@ fn sentence(names: &Names, machine: &Machine, plans: &[Plan], running: bool) -> 
     sentence.to_owned()
 }
 
-fn seen(machine: &Machine) -> &'static str {
+fn seen(machine: &Machine, running: bool) -> &'static str {
     let applied = machine.applied.as_ref().map(|applied| applied.release);
     match machine.observed.as_ref().and_then(|seen| seen.release) {
         _ if machine.open_drift.is_some() => "someone else's change",
         Some(release) if Some(release) == applied => "as applied",
         Some(_) => "as wanted, not confirmed yet",
+        None if running => "not the wanted configuration",
+        // What was accepted has the bytes of no release.
+        None if machine
+            .applied
+            .as_ref()
+            .is_some_and(|one| one.source == AppliedSource::Adoption) =>
+        {
+            "as accepted"
+        }
         None => "a configuration of its own",
     }
 }
 
-fn ways_on(machine: &Machine, running: Option<&Operation>) -> Vec<Link> {
+fn ways_on(machine: &Machine, plans: &[Plan], running: Option<&Operation>) -> Vec<Link> {
+    let before = plans
+        .iter()
+        .find_map(|plan| plan.waiting_for.as_ref()?.operation);
+    let sent = match running
+        .and_then(settling::lost)
+        .and(machine.waiting_for.as_ref())
+    {
+        Some(_) => "See what was sent, and settle it",
+        None => "See what was sent",
+    };
     let recovers = machine
         .waiting_for
         .as_ref()
         .filter(|waits| waits.condition == For::Recovery);
     let difference = format!("/machines/{}/difference", machine.id);
     let ways = [
-        running.map(|one| Link::to(&format!("/operations/{}", one.id), "See what was sent")),
+        running.map(|one| Link::to(&format!("/operations/{}", one.id), sent)),
+        before
+            .filter(|_| running.is_none())
+            .map(|id| Link::to(&format!("/operations/{id}"), "See what it waits for")),
         machine
             .open_drift
             .as_ref()

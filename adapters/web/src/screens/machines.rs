@@ -6,6 +6,7 @@ use askama::Template;
 use bronzeward_client::api::bodies::machine::Machine;
 use bronzeward_client::wording;
 
+use crate::behind;
 use crate::failure::Result;
 use crate::frame::Page;
 use crate::names::Names;
@@ -22,7 +23,9 @@ struct Machines<'a> {
 }
 
 pub async fn show(visit: Visit) -> Result<Page> {
-    let names = Names::read(&visit).await?;
+    let (mut names, plans) =
+        tokio::try_join!(Names::read(&visit), super::change::open_plans(&visit, ""))?;
+    behind::ignore_form(&visit, &mut names.machines, &plans).await?;
     let all = names.machines.iter().chain(&names.decommissioned);
     let mut rows: Vec<_> = all.map(|one| (one, names.state(one))).collect();
     let states = rows.iter().map(|(_, tag)| tag.text.clone()).collect();

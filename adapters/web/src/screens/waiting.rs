@@ -12,6 +12,7 @@ use bronzeward_client::wording;
 use bronzeward_words::{Role, WaitingCondition as For};
 
 use super::change;
+use crate::behind;
 use crate::failure::Result;
 use crate::frame::Page;
 use crate::names::Names;
@@ -53,6 +54,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
         change::open_plans(&visit, ""),
         visit.all(routes::ListIngestions, &[("state", "paused")]),
     )?;
+    behind::ignore_form(&visit, &mut names.machines, &plans).await?;
     let mut running = Vec::new();
     for state in ["committed", "sending", "verifying"] {
         running.extend(
@@ -91,7 +93,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .iter()
         .map(|progress| recovery(progress))
         .collect();
-    matters.extend(names.machines.iter().filter_map(|one| held(&names, one)));
+    matters.extend(all_held(&names));
     matters.extend(planned(&names, &plans));
     matters.extend(imports.iter().map(|one| paused(&names, one)));
     matters.extend(
@@ -106,7 +108,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
     matters.sort_by_key(|matter| matter.tag.tone);
 
     let quiet = matters.is_empty();
-    let mut sections = ["For you", "For somebody else", "Under way"].map(|name| (name, Vec::new()));
+    let mut sections = ["For you", "For somebody else", "Approved"].map(|name| (name, Vec::new()));
     for matter in matters {
         let section = match matter.needs {
             Needs::Role(role) if visit.holds(&[role]) => 0,
@@ -142,6 +144,29 @@ fn recovery(progress: &str) -> Matter {
         next: "A recovery-admin can settle, check and release the machines.".to_owned(),
         needs: Needs::Role(Role::RecoveryAdmin),
     }
+}
+
+/// Many machines of a cluster that wait for the same are one matter.
+fn all_held(names: &Names) -> Vec<Matter> {
+    let mut alike = BTreeMap::<_, Vec<Matter>>::new();
+    for machine in &names.machines {
+        if let Some(matter) = held(names, machine) {
+            alike
+                .entry((matter.tag.clone(), machine.cluster))
+                .or_default()
+                .push(matter);
+        }
+    }
+    for ((tag, cluster), many) in alike.iter_mut().filter(|(_, some)| some.len() > 3) {
+        let list = show::address(
+            "/machines",
+            &[("cluster", cluster.as_str()), ("state", &tag.text)],
+        );
+        many.sort_by_key(|matter| matter.when.as_ref().map(|(_, at)| show::instant(at)));
+        many[0].subject = Link::to(&list, &wording::count(many.len(), "machine"));
+        many.truncate(1);
+    }
+    alike.into_values().flatten().collect()
 }
 
 fn held(names: &Names, machine: &Machine) -> Option<Matter> {
@@ -191,7 +216,13 @@ fn planned(names: &Names, plans: &[Plan]) -> Vec<Matter> {
             subject: names.link(&first.release),
             about: format!("{} · {}", names.of(&first.cluster), change::summary(&plans)),
             when: Some(("expires", first.expires_at.clone())),
-            next: advice.map(|advice| advice.next).unwrap_or_default(),
+            next: advice
+                .map(|advice| match needs {
+                    Needs::Nobody => advice.why,
+                    Needs::Role(_) => advice.next,
+                    Needs::Hands => format!("{} {}", advice.why, advice.next),
+                })
+                .unwrap_or_default(),
             needs,
         })
     };

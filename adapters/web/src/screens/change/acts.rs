@@ -60,7 +60,8 @@ pub fn forms(
             "chosen",
             plans.iter().filter(|plan| open(plan)).map(|plan| plan.id),
         );
-        let about = "Plans that have not started never will. What was sent stays on its machine.";
+        let about = "Every plan of this release that has not started ends, approved ones too. \
+            What was sent stays on its machine.";
         forms.push(form.about(about).asks("reason", "Why?"));
     }
     forms

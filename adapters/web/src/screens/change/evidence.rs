@@ -98,6 +98,14 @@ fn warnings(plan: &Plan) -> Vec<(Tone, String)> {
     let reboot = evidence.reboot.as_ref().filter(|_| at_once);
     let fixed = [
         (
+            evidence
+                .diff
+                .as_ref()
+                .is_some_and(|diff| diff.withheld == Some(true)),
+            Tone::Bad,
+            "The difference cannot be shown without its secrets. Read the fragments instead.",
+        ),
+        (
             evidence.unseen_overwrite == Some(true),
             Tone::Bad,
             "This overwrites someone else's change, which is not shown below.",
@@ -140,13 +148,16 @@ fn warnings(plan: &Plan) -> Vec<(Tone, String)> {
 /// As `10 machines · 1 setting, no secret · no reboot, no restart`.
 pub fn summary(plans: &[&Plan]) -> String {
     let machines: BTreeSet<_> = plans.iter().map(|plan| plan.machine).collect();
-    let machines = wording::count(machines.len(), "machine");
+    let mut machines = wording::count(machines.len(), "machine");
     let sending = || plans.iter().filter(|plan| plan.operation.sends());
     if sending().next().is_none() {
         return format!("{machines} · nothing is sent");
     }
     if sending().any(|plan| plan.drift_record.is_some()) {
-        return format!("{machines} · overwrites someone else's change");
+        machines.push_str(" · overwrites someone else's change");
+        if sending().all(|plan| changes(plan).is_empty()) {
+            return machines;
+        }
     }
     if sending().any(|plan| plan.evidence.changes.is_none()) {
         return format!("{machines} · effects not known");

@@ -14,6 +14,7 @@ use bronzeward_client::wording;
 use bronzeward_words::id::{PrincipalId, ReleaseId};
 use bronzeward_words::{PlanState, Role, WaitingCondition as For};
 
+use crate::behind;
 use crate::failure::Result;
 use crate::form::Form;
 use crate::frame::Page;
@@ -49,12 +50,15 @@ struct Change<'a> {
 pub async fn show(visit: Visit) -> Result<Page> {
     let id: ReleaseId = visit.at(2)?;
     let its = [("release", id.as_str())];
-    let (release, mut names, mut plans, operations) = tokio::try_join!(
+    // First, so that a plan that has started has its operation in the list.
+    let mut plans = visit.all(routes::ListPlans, &its).await?;
+    let operations = visit.all(routes::ListOperations, &its).await?;
+    let (release, mut names) = tokio::try_join!(
         visit.read(routes::ReadRelease::new(id)),
         Names::read(&visit),
-        visit.all(routes::ListPlans, &its),
-        visit.all(routes::ListOperations, &its),
     )?;
+    names.machines.retain(|one| one.desired == Some(id));
+    behind::ignore_form(&visit, &mut names.machines, &plans).await?;
     plans.sort_by_cached_key(|plan| names.of(&plan.machine));
     let current = current(&plans);
     let asked: Vec<_> = plans.iter().filter(|plan| approvable(plan)).collect();
@@ -102,7 +106,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
         let wanting = names
             .machines
             .iter()
-            .filter(|one| one.desired == Some(id) && one.pending_convergence == behind);
+            .filter(|one| one.pending_convergence == behind);
         names.several(
             wanting
                 .map(|one| one.id)
@@ -134,10 +138,18 @@ pub async fn show(visit: Visit) -> Result<Page> {
         rows: plans.iter().map(|plan| (plan, tag(plan))).collect(),
     };
     let running = operations.iter().find(|one| !one.state.is_terminal());
+    // What it waited for may have ended between the two lists.
+    let its_turn = |plan: &Plan| {
+        let before = plan
+            .waiting_for
+            .as_ref()
+            .filter(|waits| waits.condition == For::ClusterBusy);
+        before.is_some_and(|waits| operations.iter().any(|one| Some(one.id) == waits.operation))
+    };
     let page = Page::new(&names.of(&id), &change)?;
-    Ok(page
-        .following(running.map(|one| one.id))
-        .expecting(plans.iter().any(starts_soon)))
+    Ok(page.following(running.map(|one| one.id)).expecting(
+        running.is_none() && plans.iter().any(|plan| starts_soon(plan) || its_turn(plan)),
+    ))
 }
 
 /// Each machine's newest plan, and older ones that can still start.

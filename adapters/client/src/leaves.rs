@@ -2,7 +2,7 @@
 
 use saphyr_parser::{Event, Parser};
 
-#[derive(Clone)]
+/// It has no Debug: its value may be a secret.
 pub struct Leaf {
     /// As a mark names it: `doc[0]/machine/token`.
     pub path: String,
@@ -17,16 +17,17 @@ enum Within {
     List(usize),
 }
 
-/// Of a text that the API gave, which is well-formed and has no empty document.
+/// Of a text that the API gave, which is well-formed. An empty document is not counted.
 pub fn of(text: &str) -> Vec<Leaf> {
     let (mut leaves, mut open, mut document) = (Vec::new(), Vec::new(), 0);
     for (event, _) in Parser::new_from_str(text).map_while(Result::ok) {
         match event {
-            Event::DocumentEnd => document += 1,
+            Event::Scalar(..) if open.is_empty() => {}
             Event::MappingStart(..) => open.push(Within::Mapping(None)),
             Event::SequenceStart(..) => open.push(Within::List(0)),
             Event::MappingEnd | Event::SequenceEnd => {
                 open.pop();
+                document += usize::from(open.is_empty());
                 step(&mut open);
             }
             Event::Alias(_) => step(&mut open),
@@ -47,7 +48,7 @@ pub fn of(text: &str) -> Vec<Leaf> {
                 });
                 step(&mut open);
             }
-            Event::Nothing | Event::StreamStart | Event::StreamEnd | Event::DocumentStart(_) => {}
+            _ => {}
         }
     }
     leaves

@@ -86,7 +86,7 @@ fn made_up(text: &str, keys: &Names, metrics: &Names) -> Vec<String> {
         let spelled = key
             .chars()
             .all(|sign| sign.is_ascii_alphabetic() || sign == '.');
-        let file = [".rs", ".md", ".mjs", ".proto"]
+        let file = [".rs", ".md", ".js", ".mjs", ".proto"]
             .iter()
             .any(|end| key.ends_with(end));
         let of_ours = spelled && !file && key.split_once('.').is_some_and(|(top, _)| in_block(top));

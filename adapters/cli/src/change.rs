@@ -62,15 +62,17 @@ pub fn show(s: &Session, plans: &[Got<Plan>], diff: bool) {
                 (_, Some(PlanMode::NoReboot) | None) => {}
             }
             let row = |change| {
-                [
-                    wording::field,
-                    wording::was,
-                    wording::now,
-                    wording::source,
-                    wording::effect,
+                let effect = match mode {
+                    Some(staged @ PlanMode::Staged) => wording::mode(staged).to_owned(),
+                    _ => wording::effect(change),
+                };
+                vec![
+                    wording::field(change),
+                    wording::was(change),
+                    wording::now(change),
+                    wording::source(change),
+                    effect,
                 ]
-                .map(|cell| cell(change))
-                .to_vec()
             };
             if !group.changes.is_empty() {
                 s.out.table(
@@ -114,6 +116,10 @@ fn warnings(plan: &Plan) -> Vec<String> {
         (
             evidence.unseen_overwrite == Some(true),
             "This overwrites someone else's change, which nobody has looked at here.",
+        ),
+        (
+            at_once && evidence.unseen_overwrite == Some(true),
+            "If that change took a reboot, undoing it does too: plan it with --mode staged then.",
         ),
         (
             diff.is_some_and(|diff| diff.withheld == Some(true)),

@@ -48,7 +48,7 @@ impl Failure {
     }
 
     pub fn file(path: &Path, error: &std::io::Error) -> Self {
-        Self::new(format!("{}: {}", path.display(), error.kind()))
+        Self::new(format!("{}: {}", path.display(), cause(error)))
     }
 
     /// Says what did not happen, unless somebody closer to the cause has.
@@ -224,5 +224,13 @@ impl Refusals {
             true => Ok(()),
             false => Err(Failure::silent(Exit::Failed)),
         }
+    }
+}
+
+/// Why a file was not read or written.
+pub fn cause(error: &std::io::Error) -> String {
+    match error.kind() {
+        std::io::ErrorKind::InvalidData => "it must be saved as UTF-8".to_owned(),
+        kind => kind.to_string(),
     }
 }

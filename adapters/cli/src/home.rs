@@ -148,8 +148,11 @@ pub fn replace(path: &Path, text: &str) -> Done {
 pub fn private(path: &Path, forbidden: u32) -> Done<String> {
     // A path that leads nowhere may be a token in the wrong place.
     let unread = |error: std::io::Error| {
-        Failure::new(format!("The token file cannot be read: {}.", error.kind()))
-            .exit(Exit::NotSignedIn)
+        Failure::new(format!(
+            "The token file cannot be read: {}.",
+            crate::failure::cause(&error)
+        ))
+        .exit(Exit::NotSignedIn)
     };
     let file = File::open(path).map_err(unread)?;
     if file.metadata().map_err(unread)?.mode() & forbidden != 0 {

@@ -16,9 +16,11 @@ mod session;
 mod tree;
 mod value;
 
+use std::ffi::OsString;
 use std::io::ErrorKind;
 use std::process::ExitCode;
 
+use clap::error::{ContextKind, ContextValue};
 use clap::{ArgMatches, FromArgMatches};
 use clap_complete::CompleteEnv;
 
@@ -32,11 +34,12 @@ pub fn main() -> ExitCode {
         .var(commands::shell::COMPLETE)
         .complete();
     let parsed = command()
-        .try_get_matches()
+        .try_get_matches_from(arguments())
         .and_then(|matches| Ok((tree::Line::from_arg_matches(&matches)?, words(&matches))));
     let (line, words) = match parsed {
         Ok(parsed) => parsed,
-        Err(error) => {
+        Err(mut error) => {
+            withhold_values(&mut error);
             let _reader_has_gone = error.print();
             return ExitCode::from(if error.use_stderr() {
                 Exit::Usage as u8
@@ -62,6 +65,31 @@ pub fn main() -> ExitCode {
     }
     out.failure(&failure);
     ExitCode::from(failure.exit as u8)
+}
+
+/// `export -o DIR` names a folder, as it does for `talosctl`; everywhere else `-o` is a format.
+fn arguments() -> Vec<OsString> {
+    let mut all: Vec<_> = std::env::args_os().collect();
+    let lenient = command().ignore_errors(true).try_get_matches_from(&all);
+    if lenient.is_ok_and(|matches| matches.subcommand_name() == Some("export")) {
+        all.retain(|word| word != "-o" && word != "--output");
+    }
+    all
+}
+
+/// A word in the wrong place may be a secret.
+fn withhold_values(error: &mut clap::Error) {
+    let stray = error.kind() == clap::error::ErrorKind::UnknownArgument;
+    let kind = if stray {
+        ContextKind::InvalidArg
+    } else {
+        ContextKind::InvalidValue
+    };
+    let said = error.get(kind).map(ToString::to_string).unwrap_or_default();
+    let flag = stray && said.starts_with('-');
+    if !said.is_empty() && !flag {
+        error.insert(kind, ContextValue::String("…".to_owned()));
+    }
 }
 
 /// The command's name, as `machine freeze`.

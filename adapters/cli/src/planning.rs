@@ -5,6 +5,7 @@ use bronzeward_client::api::bodies::plan::{CancelPlan, CreatePlan, Plan, PlanSec
 use bronzeward_client::api::bodies::release::Release;
 use bronzeward_client::api::{Whole, routes};
 use bronzeward_client::wording::count;
+use bronzeward_client::{leaves, wording};
 use bronzeward_words::id::ReleaseId;
 use bronzeward_words::{AppliedSource, PlanKind, PlanMode, PlanState};
 use clap::Args;
@@ -95,6 +96,29 @@ pub fn behind(s: &Session, machine: &Machine) -> Done<bool> {
         .is_none_or(|changes| !changes.is_empty()))
 }
 
+/// Each costs a request.
+const MOST_EXEMPT: usize = 20;
+
+/// Says where a machine without a plan has a value of its own in a field that the plans set.
+fn say_kept(s: &Session, release: ReleaseId, machine: &Machine, plans: &[Got<Plan>]) -> Done {
+    let review = s.read(routes::ReadReleaseReview::new(release, machine.id))?;
+    let changes = || {
+        plans
+            .iter()
+            .flat_map(|plan| plan.evidence.changes.iter().flatten())
+    };
+    for leaf in leaves::of(review.configuration.as_deref().unwrap_or_default()) {
+        // Other documents have other numbers on other machines.
+        let set = changes().find(|one| one.document == "v1alpha1" && one.path == leaf.path);
+        if let Some(change) = set.filter(|_| !leaf.withheld) {
+            let (value, field) = (&leaf.value, wording::field(change));
+            s.out
+                .say(format!("  {} keeps {value} for {field}", name(machine)));
+        }
+    }
+    Ok(())
+}
+
 impl Planning {
     /// Plans for the `named` machines, or for all of the release. With a `kind` each gets that.
     pub fn run(
@@ -143,7 +167,7 @@ impl Planning {
             };
             match refusals.keep(planned.what(format!("{} was not planned", name(machine))))? {
                 Some(Some(plan)) => plans.push(plan),
-                Some(None) => unchanged.push(name(machine)),
+                Some(None) => unchanged.push(machine),
                 None => {}
             }
         }
@@ -152,8 +176,11 @@ impl Planning {
         if !unchanged.is_empty() {
             s.out.say(format!(
                 "No plan is needed where nothing changes: {}",
-                joined(unchanged)
+                joined(unchanged.iter().map(|machine| name(machine)))
             ));
+            for machine in unchanged.iter().take(MOST_EXEMPT) {
+                say_kept(s, release.id, machine, &plans)?;
+            }
         }
         let proposed = plans
             .iter()

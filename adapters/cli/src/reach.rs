@@ -109,6 +109,35 @@ reach! {
     "man": ;
 }
 
+// A route without a command does not compile, and the error names it.
+const _: () = {
+    let mut features = routes::TABLE;
+    while let [feature, others @ ..] = features {
+        let mut left = *feature;
+        while let [route, rest @ ..] = left {
+            assert!(is_reached(route), "{}", route.id);
+            left = rest;
+        }
+        features = others;
+    }
+};
+
+const fn is_reached(route: &Route) -> bool {
+    let mut commands = REACH;
+    while let [(_, reached), others @ ..] = commands {
+        let mut left = *reached;
+        while let [one, rest @ ..] = left {
+            // `==` is not constant.
+            if one.id.eq_ignore_ascii_case(route.id) {
+                return true;
+            }
+            left = rest;
+        }
+        commands = others;
+    }
+    false
+}
+
 /// Ends the help of each command below `path` with its roles.
 pub fn with_roles(command: Command, path: &str) -> Command {
     match REACH.iter().find(|(name, _)| *name == path) {

@@ -46,6 +46,21 @@ pub fn word<T: DeserializeOwned + Clone + Send + Sync + 'static>(
         .try_map(|word| serde_json::from_value::<T>(word.into()))
 }
 
+/// The server names a place that it does not find, and keeps that answer: a value must not get there.
+pub fn place(given: &str) -> Result<String, &'static str> {
+    let rooted = ["machine/", "cluster/", "doc[", "/"]
+        .iter()
+        .any(|root| given.starts_with(root));
+    (rooted && !given.contains('='))
+        .then(|| given.to_owned())
+        .ok_or("name a place and no value, as machine/files/0/content or doc[1]/password")
+}
+
+/// Some editors begin a file with a byte order mark.
+pub fn unmarked(text: &str) -> &str {
+    text.trim_start_matches('\u{feff}')
+}
+
 /// Places of secrets. One that names no document is in the first.
 pub fn places(given: &[String]) -> Option<Vec<InputText>> {
     let whole = |place: &String| match place.starts_with("doc[") {
@@ -62,7 +77,8 @@ pub fn file(path: &Path) -> Done<String> {
         true => std::io::stdin().read_to_string(&mut text).map(|_| text),
         false => std::fs::read_to_string(path),
     };
-    read.map_err(|error| Failure::file(path, &error))
+    read.map(|text| unmarked(&text).to_owned())
+        .map_err(|error| Failure::file(path, &error))
 }
 
 pub fn length(given: &str) -> Result<Duration, &'static str> {

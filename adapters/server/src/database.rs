@@ -47,7 +47,11 @@ const fn broken(error: AddressError) -> &'static str {
 
 fn password(file: &Path) -> Option<Vec<u8>> {
     let judged = bronzeward_files::read_judged(file).ok()?;
-    let end = judged.secret.iter().rposition(|byte| *byte != b'\n');
+    let end = judged.secret.iter().rposition(|byte| {
+        !b"
+"
+        .contains(byte)
+    });
     Some(judged.secret[..end.map_or(0, |at| at + 1)].to_vec())
 }
 

@@ -6,7 +6,7 @@ use bronzeward_client::api::Timestamp;
 use bronzeward_client::api::bodies::machine::Machine;
 use bronzeward_client::api::bodies::plan::{ChangeEffect, Plan, PlanChange};
 use bronzeward_client::wording;
-use bronzeward_words::{OperationState, PlanState, WaitingCondition as For};
+use bronzeward_words::{OperationState, PlanMode, PlanState, WaitingCondition as For};
 use chrono::{DateTime, Utc};
 
 pub fn address(path: &str, query: &[(&str, &str)]) -> String {
@@ -148,7 +148,10 @@ pub struct Tag {
     pub text: String,
 }
 
-pub fn effect(change: &PlanChange) -> Tag {
+pub fn effect(plan: &Plan, change: &PlanChange) -> Tag {
+    if plan.mode == Some(PlanMode::Staged) {
+        return Tone::Waits.tag(wording::mode(PlanMode::Staged));
+    }
     let tone = match change.effect {
         ChangeEffect::Live => Tone::Good,
         ChangeEffect::Restart | ChangeEffect::Reboot => Tone::Waits,

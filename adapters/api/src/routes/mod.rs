@@ -22,7 +22,7 @@ macro_rules! table {
     ($($feature:ident::$routes:ident,)+) => {
         $(pub use crate::bodies::$feature::$routes::*;)+
 
-        static TABLE: &[&[&Route]] = &[$(crate::bodies::$feature::$routes::TABLE),+];
+        pub const TABLE: &[&[&Route]] = &[$(crate::bodies::$feature::$routes::TABLE),+];
     };
 }
 

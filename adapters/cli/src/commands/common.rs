@@ -202,10 +202,10 @@ fn pair(given: &str) -> Result<(String, String), &'static str> {
 #[derive(Args)]
 pub struct Secrets {
     /// Move the value at this place to OpenBao, as machine/files/0/content
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "PLACE", value_parser = crate::value::place)]
     pub secret: Vec<String>,
     /// Keep the value at this place, although it looks like a secret
-    #[arg(long, value_name = "PLACE")]
+    #[arg(long, value_name = "PLACE", value_parser = crate::value::place)]
     pub not_secret: Vec<String>,
 }
 

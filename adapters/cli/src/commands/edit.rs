@@ -53,7 +53,9 @@ impl Edit {
         let machines = selection::chosen(s, cluster, &self.on)?;
         let before = selection::fragment(s, cluster, self.name.as_str())?;
         let stored = match file {
-            Some(file) => self.store(s, cluster, before.as_ref(), &value::file(file)?),
+            Some(file) => {
+                patch(file).and_then(|text| self.store(s, cluster, before.as_ref(), &text))
+            }
             None => self.edit(s, cluster, before.clone()),
         };
         if !stored.what(format!("{} was not stored", self.name))? {
@@ -72,8 +74,9 @@ impl Edit {
             )?;
         } else if before.is_none() {
             s.out.note(format!(
-                "No machine uses it yet: bronzectl edit {} --on workers",
-                self.name
+                "No machine uses it yet: bronzectl edit {} --on workers{}",
+                self.name,
+                s.naming(cluster)
             ));
         }
         super::draft::changed(s, cluster)
@@ -212,6 +215,16 @@ impl Edit {
     }
 }
 
+/// The text of a file that holds some YAML.
+fn patch(file: &Path) -> Done<String> {
+    let text = value::file(file)?;
+    if text.trim().is_empty() {
+        return Err(Failure::new(format!("{} is empty.", file.display())));
+    }
+    yaml::parse(&text).map_err(|fault| fault.of(file))?;
+    Ok(text)
+}
+
 /// A private folder that also goes, with the editor's own files, when a signal ends this process.
 fn scratch() -> std::io::Result<TempDir> {
     use std::os::unix::fs::PermissionsExt;
@@ -229,9 +242,11 @@ fn scratch() -> std::io::Result<TempDir> {
     builder
         .prefix("bronzectl-")
         .permissions(std::fs::Permissions::from_mode(0o700));
-    // That one is in memory, and the text may hold a password.
-    let in_memory =
-        std::env::var_os("XDG_RUNTIME_DIR").and_then(|dir| builder.tempdir_in(dir).ok());
+    // These are in memory, and the text may hold a password.
+    let in_memory = std::env::var_os("XDG_RUNTIME_DIR")
+        .into_iter()
+        .chain(["/dev/shm".into()])
+        .find_map(|dir| builder.tempdir_in(dir).ok());
     let folder = in_memory.map_or_else(|| builder.tempdir(), Ok)?;
     let path = folder.path().to_owned();
     std::thread::spawn(move || {

@@ -44,7 +44,7 @@ pub enum Command {
         #[command(flatten)]
         import: Record,
         /// Their places, as machine/files/0/content
-        #[arg(required = true, value_name = "PLACE")]
+        #[arg(required = true, value_name = "PLACE", value_parser = crate::value::place)]
         places: Vec<String>,
     },
     /// Store the text of a paused import in its draft

@@ -48,6 +48,14 @@ impl Login {
             .as_deref()
             .and_then(|url| url.split('/').nth(2))
             .map(str::to_owned);
+        // No host is named so, and asking the resolver for a token would give it away.
+        let is_token =
+            |host: &str| host.starts_with("bwt_") || host.split('.').any(|label| label.len() > 63);
+        if host.as_deref().is_some_and(is_token) {
+            return Err(Failure::usage(
+                "That is no server's address. A token goes into a file, for --token-file.",
+            ));
+        }
         let name = options
             .context
             .clone()

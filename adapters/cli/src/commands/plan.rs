@@ -102,6 +102,15 @@ pub fn of_change(s: &Session, given: &str, machines: &[String]) -> Done<Vec<Got<
     if plans.iter().any(|plan| plan.release != plans[0].release) {
         return Err(Failure::usage("The plans belong to different releases."));
     }
+    if let Some(first) = plans.first()
+        && s.options.cluster.is_some()
+        && s.cluster()?.id != first.cluster
+    {
+        return Err(Failure::usage(format!(
+            "That is a change of {}, and --cluster names another one.",
+            s.called(first.cluster)
+        )));
+    }
     if let Some(first) = plans.first().filter(|_| !machines.is_empty()) {
         let all = s.machines(first.cluster)?;
         let only = machines

@@ -320,7 +320,8 @@ impl Step {
     /// Checks or releases.
     fn each(&self, s: &Session, step: ScopeStep) -> Done {
         let due = self.due(s, step)?;
-        if step == ScopeStep::Release && !due.is_empty() {
+        let nothing_due = due.is_empty();
+        if step == ScopeStep::Release && !nothing_due {
             s.confirm(format!(
                 "Let changes reach {} again?",
                 count(due.len(), "machine")
@@ -346,6 +347,16 @@ impl Step {
                 .next("Mend that, and check again.")),
             });
             refusals.keep(passed.what(format!("{} cannot be released yet", s.called(machine))))?;
+        }
+        let earlier: &[_] = match step {
+            ScopeStep::Release => &[ScopeStep::Account, ScopeStep::Mark],
+            _ => &[ScopeStep::Account],
+        };
+        for step in earlier.iter().filter(|_| nothing_due) {
+            if !self.due(s, *step)?.is_empty() {
+                return Err(Failure::new("No machine has come as far as this step.")
+                    .next("bronzectl recovery status"));
+            }
         }
         Command::Status.run(s)?;
         refusals.end(&s.out)

@@ -158,7 +158,12 @@ fn differ(
             "changed"
         }
     };
-    let place = match (document, wording::place(&path)) {
+    // Without its space, `{token:VALUE}` is one key, and the last of its path.
+    let last = path.rfind('/').unwrap_or_default();
+    let shown = path[last..]
+        .find(':')
+        .map_or(path.clone(), |at| format!("{}:…", &path[..last + at]));
+    let place = match (document, wording::place(&shown)) {
         ("", place) if place.is_empty() => "v1alpha1".to_owned(),
         (_, place) => format!("{document} {place}").trim().to_owned(),
     };

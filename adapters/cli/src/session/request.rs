@@ -154,7 +154,13 @@ impl Session {
         if let Some(epoch) = self.epoch.borrow().as_ref() {
             write = write.expecting(epoch);
         }
-        self.exchange(&method, path, Some(&write), body)
+        let answer = self.exchange(&method, path, Some(&write), body)?;
+        if answer.replayed && self.options.key.is_some() && self.written.borrow().len() == 1 {
+            self.out.note(
+                "This key was used before: what was done then is reported, and not done again.",
+            );
+        }
+        Ok(answer)
     }
 
     pub(super) fn pages(

@@ -54,7 +54,10 @@ impl Session {
             (None, Some(token), _) => token,
             (None, None, None) => self.renewed()?.access.into_secret(),
         };
-        Ok(Token::new(text.trim()))
+        match crate::value::unmarked(&text).trim() {
+            "" => Err(signed_out("The token is empty.")),
+            token => Ok(Token::new(token)),
+        }
     }
 
     pub fn tokens(&self) -> Done<Tokens> {

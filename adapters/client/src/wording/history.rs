@@ -24,7 +24,9 @@ pub fn response(class: &str) -> &'static str {
     match class {
         "accepted" => "the machine took the configuration",
         "refused-validation" => "the machine refused the configuration as not valid",
-        "refused-immediate" => "the machine refused to take it without a reboot",
+        "refused-immediate" => {
+            "the machine refused to take it without a reboot: plan it in the mode staged"
+        }
         "transport" => "no answer: nobody knows whether it landed",
         _ => "the machine answered with an error that leaves the outcome open",
     }

@@ -14,6 +14,7 @@ pub fn machine_state(machine: &Machine) -> &'static str {
     match machine.waiting_for.as_ref().map(|waits| waits.condition) {
         // A machine says so only where its operation has come to a stop.
         Some(WaitingCondition::MachineBusy) => operation_state(OperationState::Unresolved),
+        Some(WaitingCondition::Reboot) => operation_state(OperationState::Staged),
         Some(waits) => condition(waits),
         None if machine.desired.is_none() => "in no release yet",
         None if machine.applied.is_none() => "not accepted yet",

@@ -23,6 +23,10 @@ pub const API_WORDS: &[&str] = &[
 /// Of two phrases that begin alike, the longer one stands first.
 const PHRASES: &[(&str, &str)] = &[
     (
+        "change the source that `changes` names for it",
+        "edit the fragment that sets it",
+    ),
+    (
         "a plan of the operation `adopt`",
         "a plan that accepts what the machine has",
     ),

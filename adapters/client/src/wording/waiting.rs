@@ -26,7 +26,7 @@ pub const fn condition(condition: For) -> &'static str {
         For::EarlierFailure => "stopped by a failure",
         For::ControlPlanesFirst => "control planes go first",
         For::ControlPlaneHealth => "control planes not healthy",
-        For::Reboot => "waits for a reboot",
+        For::Reboot => "waits behind a staged change",
     }
 }
 
@@ -129,7 +129,7 @@ fn sentences(waits: &WaitingFor) -> (&'static str, &'static str) {
         ),
         For::Reboot => (
             "A configuration is staged, and its machine has not rebooted yet.",
-            "Reboot that machine with talosctl: Bronzeward reboots nothing.",
+            "Reboot the machine of that operation with talosctl: Bronzeward reboots nothing.",
         ),
     }
 }

@@ -110,7 +110,9 @@ fn mended(mut tree: Value, faults: &mut Faults) -> Option<Config> {
             steps.push(Segment::Map { key });
         }
         if !faults.0.iter().any(|known| within(&place, &known.place)) {
-            faults.add(place.replace(char::is_control, "?"), rule(&message));
+            // Without its space, `{password:VALUE}` is one key.
+            let key = place.split([':', '=', ' ']).next().unwrap_or_default();
+            faults.add(key.replace(char::is_control, "?"), rule(&message));
         }
         // A mapping in the place of a word is one fault, whatever it holds.
         let word = steps

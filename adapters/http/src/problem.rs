@@ -46,6 +46,12 @@ pub const fn status_and_title(code: ProblemCode) -> (StatusCode, &'static str) {
             StatusCode::PRECONDITION_FAILED,
             "The current epoch is not the expected one",
         ),
+        ProblemCode::ContentTooLarge => (StatusCode::PAYLOAD_TOO_LARGE, "The body is too large"),
+        ProblemCode::UnsupportedMediaType => (
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            "The body is not plain JSON",
+        ),
+        ProblemCode::TooManyRequests => (StatusCode::TOO_MANY_REQUESTS, "A limit is reached"),
         ProblemCode::ValidationFailed => {
             (StatusCode::UNPROCESSABLE_ENTITY, "A rule refuses the input")
         }

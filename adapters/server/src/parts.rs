@@ -97,6 +97,7 @@ impl Timer for SystemTimer {
 pub struct Bells {
     publication: Arc<Bell>,
     dispatch: Arc<Bell>,
+    observed: Arc<Bell>,
 }
 
 impl Bells {
@@ -104,6 +105,7 @@ impl Bells {
         match what {
             Wake::Publication => &self.publication,
             Wake::Dispatch => &self.dispatch,
+            Wake::Observed => &self.observed,
         }
     }
 }

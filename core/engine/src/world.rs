@@ -14,6 +14,7 @@ use bronzeward_words::id::{EpochId, Id};
 use bronzeward_words::rules::Rules;
 
 use crate::ports::node::{NodeReader, NodeWriter};
+use crate::ports::normaliser::Normaliser;
 use crate::ports::provider::{
     CompilerSecrets, DependencyMetadata, ExecutorSecrets, IngestionSecrets,
 };
@@ -64,6 +65,7 @@ pub trait World: Send + Sync + 'static {
     type Reader: NodeReader;
     type Writer: NodeWriter<Permit = Permit>;
     type Renderer: Renderer + 'static;
+    type Normaliser: Normaliser;
 }
 
 /// Who this process is to the fences: its owner string and the epoch it may issue

@@ -26,10 +26,11 @@ use bronzeward_words::PreflightCause;
 use bronzeward_words::Purpose;
 use bronzeward_words::SelfApprovalReason;
 use bronzeward_words::id::{
-    ApprovalId, AttemptId, EpochId, MachineId, ObservationId, OperationId, PlanId, PrincipalId,
-    ReleaseId,
+    ApprovalId, AttemptId, DecisionId, EpochId, MachineId, ObservationId, OperationId, PlanId,
+    PrincipalId, ReleaseId,
 };
 use bronzeward_words::name::MachineName;
+use bronzeward_words::observed::DecisionState;
 use bronzeward_words::{AppliedSource, EventKind, PlanKind, TimelineKind};
 
 /// What the stores look for among entries, whatever their kinds are.
@@ -260,6 +261,14 @@ entries! {
         release: ReleaseId,
         failure: OperationId,
         reason: String,
+    };
+    /// A decision about what an outside system says of the machine has moved.
+    Decision {
+        decision: DecisionId,
+        action: String,
+        from: Option<DecisionState>,
+        to: DecisionState,
+        run: Option<OperationId>,
     };
 }
 

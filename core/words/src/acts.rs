@@ -3,7 +3,7 @@
 //! The API's routes and the simulator's people both take these from here.
 
 use crate::Role;
-use Wake::{Dispatch, Publication};
+use Wake::{Dispatch, Observed, Publication};
 
 /// What a committed transaction makes worth looking at, for the loops of this process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -12,6 +12,8 @@ pub enum Wake {
     Publication,
     /// A plan may go on, an operation changed hands, or machines are to be observed.
     Dispatch,
+    /// An input waits, or decisions are to be looked at.
+    Observed,
 }
 
 /// What an act does.
@@ -96,6 +98,16 @@ acts! {
     ATTEMPT_ACCOUNTED = "attempt-accounted" by RecoveryAdmin, humans_only, wakes(Dispatch);
     OPERATION_TAKEN_OVER = "operation-taken-over" by RecoveryAdmin, humans_only, wakes(Dispatch);
     OPERATION_RESOLVED = "operation-resolved" by RecoveryAdmin, humans_only, wakes(Dispatch);
+    MODULES_CHANGED = "modules-changed" by Publisher, wakes(Observed);
+    DECISION_APPROVED = "decision-approved" by Approver, humans_only, wakes(Observed);
+    DECISION_REJECTED = "decision-rejected" by Approver, humans_only, wakes(Observed);
+    OBSERVATIONS_PAUSED = "observations-paused" by Approver | Author | Publisher | RecoveryAdmin;
+    OBSERVATIONS_RESUMED = "observations-resumed" by Approver, wakes(Observed);
+    // Who may do these four is said by the modules' `runners` and `readers`.
+    RUN_TAKEN = "run-taken" by Viewer | Author | Publisher;
+    RUN_STARTED = "run-started" by Viewer | Author | Publisher;
+    RUN_ENDED = "run-ended" by Viewer | Author | Publisher, wakes(Observed);
+    READ_TAKEN = "read-taken" by RecoveryAdmin | Viewer | Author | Publisher;
     // The token tool does these; no role may ask for them.
     TOKEN_ISSUED = "token-issued";
     TOKEN_ROTATED = "token-rotated";

@@ -6,6 +6,7 @@ pub mod digest;
 mod drift;
 pub mod id;
 pub mod name;
+pub mod observed;
 mod preflight;
 pub mod rules;
 pub mod talos;

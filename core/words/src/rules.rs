@@ -751,6 +751,81 @@ rules! {
     MessageSurvivors: Decision;
     /// Without it a value is read off the base side of a diff by elimination.
     PairedBase: Decision;
+
+    // ---- observed state ----
+
+    /// Without it anybody with a token says what the outside holds, whomever `senders` names.
+    SenderNamed: Decision;
+    /// Without it other content hides behind a known submission.
+    SubmissionContent: Decision;
+    /// Without it a submission whose receipt is gone is taken for a new one.
+    ReadNotRetired: Decision;
+    /// Without it two workers record one input.
+    InputPending: Guard;
+    /// Without it a late input replaces newer facts.
+    NewerReadStands: Decision;
+    /// Without it a partial input makes everything else disappear.
+    PartialKeepsOthers: Decision;
+    /// Without it what was removed outside stays for ever.
+    CompleteReplaces: Decision;
+    /// Without it values from before a failure are compared as if they were current.
+    FailureUnusable: Decision;
+    /// Without it what an older normaliser meant is compared under the new one.
+    RecipeIsCurrent: Decision;
+    /// Without it one evaluator works on recipes that another one checked.
+    EvaluatorAgrees: Decision;
+    /// Without it a secret of an outside system stands in clear in the database.
+    NoSecretInRow: Decision;
+    /// Without it one of two servers is taken for the machine.
+    MatchIsSingle: Decision;
+    /// Without it the text "4" passes for the number 4, and absent for null.
+    TypesAgree: Decision;
+    /// Without it a collector that stopped days ago still agrees.
+    RowFresh: Decision;
+    /// Without it a partial list proves that a server is gone.
+    AbsenceProven: Decision;
+    /// Without it one difference is approved, and run, twice.
+    OneOpenDecision: Schema("observed_decision_open");
+    /// Without it a run is made for values that changed since its approval.
+    MaterialAsApproved: Decision;
+    /// Without it a failure and a recovery between two passes revive an old approval.
+    AuthorityEpoch: Decision;
+    /// Without it a run is made for a difference that no usable row shows any more.
+    RunOnDifference: Decision;
+    /// Without it what somebody rejected comes back with the next value.
+    RejectedStays: Decision;
+    /// Without it the next decision opens while the difference stands.
+    RearmConverged: Decision;
+    /// Without it the next decision opens while the last one's run goes on.
+    RearmClosed: Decision;
+    /// Without it an author of modules has more run than the deployment allows.
+    CeilingHolds: Decision;
+    /// Without it a pause stops nothing.
+    NotPaused: Decision;
+    /// Without it two automatic actions undo each other's work.
+    CompetingHeld: Decision;
+    /// Without it decisions grow without end.
+    DecisionsBounded: Decision;
+    /// Without it any identity takes an approved run, or a reading.
+    RunnerNamed: Decision;
+    /// Without it a command runs of which no committed transaction knows.
+    StartCommitted: Decision;
+    /// Without it two runs work on one thing.
+    LogicalScopeFree: Schema("observed_run_logical_scope");
+    /// Without it a runner attests to its own work.
+    ReaderIsAnother: Decision;
+    /// Without it a run counts as ended before its follow-ups have begun.
+    ReadSettles: Decision;
+    /// Without it one reading is used until something that is posted with it passes.
+    ReadOnce: Decision;
+    /// Without it an old reading ends new work.
+    ReadInTime: Decision;
+    /// Without it a changed normaliser ends a run that it never knew.
+    CapturedRecipe: Decision;
+    /// Without it a machine is free while something that the run started goes on.
+    EveryEndStated: Decision;
+    /// Without it equal values end work.
+    EndedByProof: Carrier::Type;
 }
 
 #[cfg(test)]

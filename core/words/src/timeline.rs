@@ -41,6 +41,7 @@ words! {
         ScopeRelease = "scope-release",
         Continuation = "continuation",
         Decommission = "decommission",
+        Decision = "decision",
     }
 
     #[schemars(inline)]

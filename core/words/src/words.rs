@@ -244,6 +244,8 @@ words! {
         Ingest = "ingest",
         ApplyConfig = "apply-config",
         Adopt = "adopt",
+        // The run of a decision about a machine or a cluster.
+        Action = "action",
     }
 
     /// A job's state or a plan operation's, by the kind.

@@ -74,7 +74,7 @@ fn begun(case: &Case<'_>, row: &OperationRow) -> Verdict {
     let legal = match row.kind {
         OperationKind::Publish => row.state == "queued",
         OperationKind::Ingest => row.state == "running",
-        OperationKind::ApplyConfig => row.state == "committed",
+        OperationKind::ApplyConfig | OperationKind::Action => row.state == "committed",
         OperationKind::Adopt => row.state == "completed",
     };
     if !legal {

@@ -97,6 +97,7 @@ fn happened(kind: Kind, data: &Value) -> String {
         }
         Kind::ScopeRelease => "released from recovery",
         Kind::Continuation => "the rest of the release goes on",
+        Kind::Decision => return format!("{}: {}", of("action"), of("to")),
         Kind::Decommission => "decommissioned",
     };
     fixed.to_owned()

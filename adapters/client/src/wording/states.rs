@@ -74,6 +74,7 @@ pub const fn operation_kind(kind: OperationKind) -> &'static str {
         OperationKind::Ingest => "importing",
         OperationKind::ApplyConfig => "sending",
         OperationKind::Adopt => "accepting",
+        OperationKind::Action => "running an action",
     }
 }
 

@@ -91,6 +91,9 @@ pub fn is_final(code: ProblemCode) -> bool {
         | ProblemCode::ValidationFailed
         | ProblemCode::IdempotencyKeyReused
         | ProblemCode::PreconditionRequired
-        | ProblemCode::IdempotencyKeyRequired => true,
+        | ProblemCode::ContentTooLarge
+| ProblemCode::UnsupportedMediaType
+| ProblemCode::TooManyRequests
+| ProblemCode::IdempotencyKeyRequired => true,
     }
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bronzeward_core::drift::Cause;
 pub use bronzeward_words::Wake;
-use bronzeward_words::id::{MachineId, ObservationId, OperationId};
+use bronzeward_words::id::{DecisionId, MachineId, ObservationId, OperationId};
 
 use super::store::DependencyAlert;
 
@@ -47,6 +47,12 @@ pub enum Alert {
     /// What releases depend on changed, or nobody looks at it. It may be told again, under its
     /// identifier.
     Dependency(Box<DependencyAlert>),
+    /// A decision has begun to wait for a person's approval.
+    DecisionWaits(DecisionId),
+    /// No verification has shown the end of a run within its timeout.
+    RunOverdue(OperationId),
+    /// A difference gets no decision, because there are as many as the limit allows.
+    DecisionsFull,
 }
 
 pub trait AlertSink: Send + Sync + 'static {

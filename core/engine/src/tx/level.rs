@@ -47,7 +47,7 @@
 #[diagnostic::on_unimplemented(
     message = "a transaction at level `{Self}` may no longer lock `{L}`",
     label = "`{L}` comes at or before `{Self}` in the lock order",
-    note = "take the locks in this order: Key, InstallationState, Machines, Heads, Draft, Claims, Principals, Approvals, PlanStates, Operations, Rollout, Dependencies, AlertLog, Monitor, Acts"
+    note = "take the locks in this order: Key, InstallationState, Machines, Observed, Heads, Draft, Claims, Principals, Approvals, PlanStates, Operations, Rollout, Dependencies, AlertLog, Monitor, Acts"
 )]
 pub trait Before<L>: sealed::Level {}
 
@@ -78,7 +78,8 @@ levels!(
     Key after Start,
     InstallationState after Key,
     Machines after InstallationState,
-    Heads after Machines,
+    Observed after Machines,
+    Heads after Observed,
     Draft after Heads,
     Claims after Draft,
     Principals after Claims,
@@ -126,7 +127,7 @@ mod tests {
     // Compiling is the test: each pair of levels is ordered one way and not the other.
     #[test]
     fn the_levels_are_in_one_order_and_none_comes_before_itself() {
-        every_pair!(Start Key InstallationState Machines Heads Draft Claims Principals
+        every_pair!(Start Key InstallationState Machines Observed Heads Draft Claims Principals
             Approvals PlanStates Operations Rollout Dependencies AlertLog Monitor);
     }
 }

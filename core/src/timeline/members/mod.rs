@@ -20,6 +20,7 @@ use crate::time::DbTime;
 use bronzeward_machineconfig::text::path::ShownPath;
 use bronzeward_words::id::{AttemptId, Id, Kind, OperationId};
 use bronzeward_words::name::MachineName;
+use bronzeward_words::observed::DecisionState;
 use bronzeward_words::{
     AppliedSource, PlanKind, PreflightCause, PreflightCheck, Purpose, SelfApprovalReason,
 };
@@ -81,7 +82,7 @@ to_member! {
     u8 => |it| Member::Number(i64::from(*it));
     BaselineRevision, Generation, TimelineRevision => |it| Member::Number(it.0);
     &str, String, DbTime, Endpoint, MachineName => |it| name(it);
-    AppliedSource, ArtifactCheck, OperationState, Outcome, PlanKind, Purpose, Resolution,
+    AppliedSource, ArtifactCheck, DecisionState, OperationState, Outcome, PlanKind, Purpose, Resolution,
         ResponseClass, ScopeState, SelfApprovalReason, ShownPath => |it| name(it.as_str());
     Missing => |it| it.member();
     Read<AccessVersion> => |it| access(it);

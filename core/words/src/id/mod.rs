@@ -66,6 +66,9 @@ kinds! {
     Token TokenId "tok",
     Ingestion IngestionId "ing",
     Act ActId "act",
+    ModuleSet ModuleSetId "ocf",
+    Decision DecisionId "dcn",
+    Verification VerificationId "ver",
 }
 
 macro_rules! any_of {

@@ -9,6 +9,7 @@ use bronzeward_core::problem::{Member, Problem};
 use bronzeward_core::release::BoundDraft;
 use bronzeward_core::revision::{Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
+use bronzeward_observed::decision::Run;
 use bronzeward_words::OperationKind;
 use bronzeward_words::id::{
     ClusterId, DraftId, EpochId, ImportBaseRevisionId, IngestionId, MachineId, OperationId, PlanId,
@@ -129,6 +130,18 @@ impl OperationRow {
             ..Self::queued(new.id, new.cluster, epoch, new.created_at)
         }
     }
+
+    /// A run's, where its vertex is a machine or a cluster. It has no plan and no owner, and the
+    /// indexes of scope and rollout refuse it as they do a commitment's.
+    pub fn of_run(run: &Run) -> Option<Self> {
+        let subject = &run.terms.subject;
+        Some(Self {
+            kind: OperationKind::Action,
+            state: run.operation_state().as_str().to_owned(),
+            machine: subject.machine,
+            ..Self::queued(run.id, subject.cluster?, run.epoch, run.taken_at)
+        })
+    }
 }
 
 /// What has one operation at most.
@@ -156,6 +169,8 @@ pub enum Unended {
     Ingestion(DraftId, Revision),
     /// Those of plans, unless their machine is retired.
     OfPlans,
+    /// Those of any kind that hold a machine's scope or a cluster's rollout.
+    Holding,
 }
 
 /// What a write changes of an operation; `None` stays as it is.

@@ -39,13 +39,14 @@ use crate::ports::store::{
     NewFreeze, NewHead, NewHuman, NewIdentityRevocation, NewImportBase, NewMachine, NewProfile,
     NewReferences, NewRelease, NewScopeAccounting, NewScopeMark, NewScopeRelease,
     NewServiceIdentity, NewUnfreeze, ObservationReads, ObservationsOf, ObservedAfter,
-    OperationChange, OperationFilter, OperationOf, OperationReads, PlanChange, PlanFilter,
-    PlanReads, PlanRecord, PlanRow, PreviewResultRow, PreviewRow, PrincipalBy, ProfileRevisionRow,
-    ProvenanceOf, ProvenanceRow, Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter,
-    ReferenceRow, ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf,
-    RequestKey, RequestReads, ResponseRecord, ResultOf, RevisionsOf, RevokedAt, Save,
-    ScopeAccountingOf, ScopeIn, Seed, Set, SightingsOf, SourceReads, SourcesOf, StandingReads,
-    TheMonitor, TimelineReads, TimelineWrites, TokenReads, Unended, VersionsOf,
+    ObservedReads, ObservedWrites, OperationChange, OperationFilter, OperationOf, OperationReads,
+    PlanChange, PlanFilter, PlanReads, PlanRecord, PlanRow, PreviewResultRow, PreviewRow,
+    PrincipalBy, ProfileRevisionRow, ProvenanceOf, ProvenanceRow, Read, RecoveryEntry,
+    RecoveryExit, RecoveryReads, ReferenceFilter, ReferenceRow, ReleaseMachineRow, ReleaseReads,
+    ReleaseRow, ReleaseSourceRow, ReleasesOf, RequestKey, RequestReads, ResponseRecord, ResultOf,
+    RevisionsOf, RevokedAt, Save, ScopeAccountingOf, ScopeIn, Seed, Set, SightingsOf, SourceReads,
+    SourcesOf, StandingReads, TheMonitor, TimelineReads, TimelineWrites, TokenReads, Unended,
+    VersionsOf,
 };
 use crate::rows::{
     AppliedRow, ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow,
@@ -128,6 +129,7 @@ pub trait StoreReads:
     + DependencyReads
     + InventoryReads
     + ObservationReads
+    + ObservedReads
     + OperationReads
     + PlanReads
     + RecoveryReads
@@ -213,6 +215,7 @@ pub trait StoreWrites:
     + Insert<NewScopeRelease>
     + Insert<NewDecommission>
     + Locks
+    + ObservedWrites
     + TimelineWrites
 {
 }

@@ -12,9 +12,13 @@ use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_engine::ports::Alert;
 use bronzeward_engine::ports::store::{
     DependencyRow, EntryKind, EntryOfDraft, EntryRow, ImportBaseRow, NewAccounting, NewAdoption,
+    ObservedState, Verdict,
 };
 use bronzeward_engine::rows::{ClaimRow, DraftRow, MachineRow, MachineStateRow, PlanStateRow};
 use bronzeward_machineconfig::secret::generation::GenerationPath;
+use bronzeward_observed::collection::Collection;
+use bronzeward_observed::decision::Decision;
+use bronzeward_observed::finality::Verification;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
     AttemptId, DraftId, EpochId, ImportBaseRevisionId, MachineId, PrincipalId,
@@ -26,6 +30,7 @@ use crate::store::authoring::{Act, Head, Idempotent, References, TokenOf};
 use crate::store::execution::{
     Alerted, ApprovalRecord, AttemptRow, Drift, Operation, PlanRecord, Release, ResponseRecord,
 };
+use crate::store::observed::{KeptInput, KeptRow, KeptRun, Modules};
 
 /// A row before and after.
 #[derive(Debug)]
@@ -71,6 +76,16 @@ pub enum Change {
     DependencyAlert(Changed<Alerted>),
     /// The dependency monitor's row.
     Monitor(Changed<Progress>),
+    ObservedState(Changed<ObservedState>),
+    Modules(Changed<Modules>),
+    Input(Changed<KeptInput>),
+    Collection(Changed<Collection>),
+    /// A row of a collection.
+    Resource(Changed<KeptRow>),
+    Decision(Changed<Decision>),
+    Verdict(Changed<Verdict>),
+    Run(Changed<KeptRun>),
+    Verification(Changed<Verification>),
 }
 
 /// Something that no commit records.

@@ -45,10 +45,14 @@ pub enum Fault {
     /// The renderer gives no answer, or refuses what it would take.
     RendererUnavailable,
     RendererRefuses,
+    /// The evaluator does not start, runs out of wall time, or passes a limit.
+    EvaluatorMissing,
+    EvaluatorBusy,
+    EvaluatorOverran,
 }
 
 impl Fault {
-    pub const ALL: [Fault; 22] = [
+    pub const ALL: [Fault; 25] = [
         Fault::Connection,
         Fault::CommitReply,
         Fault::DatabaseCrash,
@@ -71,6 +75,9 @@ impl Fault {
         Fault::NodeReplaced,
         Fault::RendererUnavailable,
         Fault::RendererRefuses,
+        Fault::EvaluatorMissing,
+        Fault::EvaluatorBusy,
+        Fault::EvaluatorOverran,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -97,6 +104,9 @@ impl Fault {
             Fault::NodeReplaced => "node replaced",
             Fault::RendererUnavailable => "renderer unavailable",
             Fault::RendererRefuses => "renderer refused",
+            Fault::EvaluatorMissing => "evaluator missing",
+            Fault::EvaluatorBusy => "evaluator busy",
+            Fault::EvaluatorOverran => "evaluator overran",
         }
     }
 
@@ -121,6 +131,8 @@ impl Fault {
             // A publication asks some twenty questions a machine.
             Fault::RendererUnavailable => 40,
             Fault::RendererRefuses => 20,
+            // Only the seeds that have inputs meet these, and their hazard sets the rates.
+            Fault::EvaluatorMissing | Fault::EvaluatorBusy | Fault::EvaluatorOverran => 0,
         }
     }
 }
@@ -145,7 +157,7 @@ impl Faults {
     pub fn drawn(rng: &mut fastrand::Rng) -> Self {
         let mut faults = Self::default();
         for fault in Fault::ALL {
-            if rng.u32(0..3) > 0 {
+            if fault.highest() > 0 && rng.u32(0..3) > 0 {
                 let rate = rng.u32(0..=fault.highest());
                 faults.rates.insert(fault, rate);
             }

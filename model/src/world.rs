@@ -7,6 +7,7 @@ use bronzeward_without::Without;
 
 use crate::pg::session::SimStore;
 use crate::ports::node::{SimReader, SimWriter};
+use crate::ports::normaliser::SimNormaliser;
 use crate::ports::provider::{SimCompiler, SimExecutor, SimIngestion, SimMetadata, SimOrphans};
 use crate::ports::renderer::SimRenderer;
 use crate::ports::runtime::{SimAlerts, SimBells, SimEntropy, SimHumans, SimTasks, SimTimer};
@@ -32,6 +33,7 @@ impl World for Model {
     type Reader = SimReader;
     type Writer = SimWriter;
     type Renderer = SimRenderer;
+    type Normaliser = SimNormaliser;
 }
 
 /// The ports of one process.
@@ -51,6 +53,7 @@ pub struct Ports {
     pub reader: Arc<SimReader>,
     pub writer: Arc<SimWriter>,
     pub renderer: Arc<SimRenderer>,
+    pub normaliser: Arc<SimNormaliser>,
 }
 
 impl Ports {
@@ -71,6 +74,7 @@ impl Ports {
             reader: Arc::new(SimReader::new(sim, process)),
             writer: Arc::new(SimWriter::new(sim, process)),
             renderer: Arc::new(SimRenderer::new(sim, process)),
+            normaliser: Arc::new(SimNormaliser::new(sim, process)),
         }
     }
 }

@@ -25,6 +25,7 @@ pub fn look(case: &Case<'_>, moves: &mut Moves) {
                     Some(OperationKind::Publish) => "publish operation",
                     Some(OperationKind::Ingest) => "ingest operation",
                     Some(OperationKind::Adopt) => "adopt operation",
+                    Some(OperationKind::Action) => "action operation",
                     _ => "apply-config operation",
                 };
                 (what, states(changed, |one| &one.row.state))

@@ -11,7 +11,7 @@ use bronzeward_words::id::{
 
 use super::{Eye, RowId, Table};
 use crate::journal::Journal;
-use crate::store::{authoring, execution};
+use crate::store::{authoring, execution, observed};
 
 /// A row's committed change is told to the journal; by default it is of no interest.
 pub trait Row<K>: Send + Sync + Sized + 'static {
@@ -58,6 +58,7 @@ pub enum Relation {
     Monitor,
     Attempt,
     Drift,
+    Observed,
 }
 
 /// Declares a family's tables: `name: Key => Row`.
@@ -95,6 +96,8 @@ pub struct Tables {
     pub authoring: authoring::Authoring,
     /// Operations, timelines, observations, releases, plans.
     pub execution: execution::Execution,
+    /// Modules, inputs, collections, decisions, runs.
+    pub observed: observed::Observed,
     /// Identity columns: they go back with a restore.
     pub sequence: i64,
 }
@@ -104,6 +107,7 @@ impl Tables {
         Self {
             authoring: self.authoring.settled(),
             execution: self.execution.settled(),
+            observed: self.observed.settled(),
             sequence: self.sequence,
         }
     }

@@ -5,6 +5,7 @@
 //! [`Outside`].
 
 pub mod node;
+pub mod normaliser;
 pub mod provider;
 pub mod renderer;
 pub mod runtime;
@@ -22,6 +23,8 @@ use crate::sim::State;
 pub struct Outside {
     pub vault: provider::Vault,
     pub nodes: node::Nodes,
+    /// Which build of the evaluator the servers have.
+    pub evaluator: u32,
     pub bells: runtime::Bells,
     /// The token that each automation presents.
     pub credentials: BTreeMap<&'static str, String>,

@@ -8,6 +8,7 @@ pub mod authoring;
 pub mod execution;
 mod guard;
 mod kept;
+pub mod observed;
 mod page;
 mod parent;
 mod statement;

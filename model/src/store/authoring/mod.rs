@@ -22,7 +22,8 @@ use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
     ActRow, AssignmentRevisionRow, ClusterRow, EndpointChange, EntryKind, EntryOfDraft,
-    FragmentRevisionRow, ImportBaseRow, NewIdentityRevocation, ProfileRevisionRow, ReferenceRow,
+    FragmentRevisionRow, ImportBaseRow, NewIdentityRevocation, ObservedState, ProfileRevisionRow,
+    ReferenceRow,
 };
 use bronzeward_engine::rows::{ClaimRow, DraftRow, HeadRow, MachineRow, MachineStateRow};
 use bronzeward_machineconfig::secret::envelope::Baseline;
@@ -151,6 +152,7 @@ pub fn found(state: &mut State, epoch: EpochId, cursor_key: [u8; 32]) -> Out<()>
     let key = CursorKey(cursor_key);
     db.put(id, |t| &mut t.authoring.cursor_key, (), key);
     db.put(id, |t| &mut t.execution.monitor, (), founded(now));
+    db.put(id, |t| &mut t.observed.state, (), ObservedState::default());
     state.commit(id)
 }
 

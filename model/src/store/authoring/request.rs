@@ -86,7 +86,7 @@ impl RequestReads for Session {
 impl InsertWith<ActEntry, DbTime> for Session {
     async fn insert_with(&mut self, new: &ActEntry, at: &DbTime) -> Out<()> {
         self.statement("insert act").await?;
-        self.check("act_request", new.key.is_some() == new.request.is_some())?;
+        self.check("act_request", new.key.is_none() || new.request.is_some())?;
         self.free::<_, Sequence>(&new.id, "act_pkey").await?;
         let (row, key) = (ActRow::of(new, *at), new.key.clone());
         let place = self.next_number()?;

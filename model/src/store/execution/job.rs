@@ -10,7 +10,7 @@ use bronzeward_engine::ports::store::{
     Paged, Read, Save, Unended, Written,
 };
 use bronzeward_engine::rows::OperationRow;
-use bronzeward_words::OperationKind::{self, Adopt, Ingest, Publish};
+use bronzeward_words::OperationKind::{self, Action, Adopt, Ingest, Publish};
 use bronzeward_words::id::{DraftId, OperationId};
 
 use crate::change::watched;
@@ -39,13 +39,14 @@ kept!(Operation as "operation", |id: OperationId, of| {
         "operation_classification": of.row.classified.is_none() || of.row.state == "unresolved",
         "operation_outcome": has_its_outcome(&of.row),
         "operation_owner": !(of.row.state == "running" || holds(&of.row.state))
+            || of.row.kind == Action
             || (of.row.fence.is_some() && of.row.lease_until.is_some()),
         "operation_state": has_its_state(&of.row),
     }
     unique {
         "operation_plan_key": of.row.plan,
         "operation_claim_key": of.row.claim,
-        "operation_scope_holder": of.holds_scope().then_some(of.row.machine),
+        "operation_scope_holder": of.row.machine.filter(|_| of.holds_scope()),
         "operation_rollout_holder": of.holds_scope().then_some(of.row.cluster),
         "operation_active_publish": of.active(Publish),
         "operation_active_ingest": of.active(Ingest),
@@ -143,11 +144,13 @@ impl Find<Unended, OperationRow> for Session {
             Unended::Jobs => "read unended jobs",
             Unended::Ingestion(..) => "look for an ingestion",
             Unended::OfPlans => "read open operations",
+            Unended::Holding => "read holders",
         };
         let is = |of: &Operation| match *which {
             Unended::Jobs => of.active(Publish).or(of.active(Ingest)).is_some(),
             Unended::Ingestion(draft, revision) => of.active(Ingest) == Some((draft, revision)),
-            Unended::OfPlans => of.holds_scope(),
+            Unended::OfPlans => of.holds_scope() && of.row.plan.is_some(),
+            Unended::Holding => of.holds_scope(),
         };
         self.select(what, |of: &Operation| is(of).then(|| of.row.clone()))
             .await

@@ -7,9 +7,10 @@ use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
 use serde_json::{Map, Value, json};
 
+use crate::bodies::observed::{self, ModuleFailure, UnavailableView};
 use crate::bodies::problem::Problem;
 use crate::bodies::timeline::FailedCheck;
-use crate::routes::{self, Access, Endpoint, Parameter, Route};
+use crate::routes::{self, Access, Endpoint, Manners, Parameter, Route};
 use crate::value::form;
 use bronzeward_words::id;
 
@@ -27,6 +28,8 @@ pub fn document() -> Value {
     schemas.answers.subschema_for::<Problem>();
     // No route's body names it: the data of an entry is free.
     schemas.answers.subschema_for::<FailedCheck>();
+    // Nor this: it stands in a problem.
+    schemas.answers.subschema_for::<ModuleFailure>();
     json!({
         "openapi": "3.1.0",
         "info": {
@@ -128,16 +131,24 @@ fn parameters(route: &Route) -> Vec<Value> {
         .collect();
     parameters.extend(route.parameters.iter().map(|one| query(*one)));
     if route.paginated {
+        let [length, place] = route.manners.paging();
+        let (default, most) = route.manners.page_lengths();
         parameters.push(json!({
-            "name": "limit", "in": "query",
-            "schema": {"type": "integer", "minimum": 1, "maximum": 500, "default": 50},
+            "name": length, "in": "query",
+            "schema": {"type": "integer", "minimum": 1, "maximum": most, "default": default},
         }));
         parameters.push(
-            json!({"name": "cursor", "in": "query", "schema": {"type": "string", "minLength": 1}}),
+            json!({"name": place, "in": "query", "schema": {"type": "string", "minLength": 1}}),
         );
     }
-    if route.mutates() {
+    if route.has_key() {
         parameters.push(header("Idempotency-Key", true, "^[A-Za-z0-9_-]{16,128}$"));
+    }
+    if route.id == routes::PostObservationInput::ID {
+        let name = observed::VERIFICATION_HEADER;
+        parameters.push(header(name, false, &id::pattern(&["ver"])));
+    }
+    if route.mutates() {
         parameters.push(header(
             "Bronzeward-Expected-Epoch",
             false,
@@ -170,6 +181,7 @@ fn query(parameter: Parameter) -> Value {
             json!({"type": "string", "pattern": format!("^$|{}", form::MACHINE_NAME)})
         }
         Parameter::Word(_) => json!({"type": "string", "pattern": "^$|^[a-z]+(-[a-z]+)*$"}),
+        Parameter::Exact(_) => json!({"type": "string", "maxLength": observed::FILTER_BYTES}),
         Parameter::Time(_) => json!({"type": "string", "format": "date-time"}),
         Parameter::Choice(_, values) => json!({"type": "string", "enum": values}),
         Parameter::Identifiers(_, prefixes) => json!({
@@ -225,7 +237,7 @@ fn responses(route: &Route, schemas: &mut Schemas) -> Value {
     if route.access != Access::Anonymous {
         names.extend(["Bronzeward-Epoch", "Bronzeward-Recovery-Mode"]);
     }
-    if route.mutates() {
+    if route.has_key() {
         names.push("Idempotent-Replayed");
     }
     if success.etag {
@@ -251,6 +263,13 @@ fn responses(route: &Route, schemas: &mut Schemas) -> Value {
     } else if route.access != Access::Anonymous {
         answer["content"] = json!({"application/json": {"schema": {"type": "object"}}});
     }
+    if success.checks {
+        let mut checked = answer.clone();
+        checked["description"] = json!("The check has passed, and nothing is kept.");
+        names.retain(|name| *name != "Location");
+        checked["headers"] = refer(&names);
+        responses.insert("200".to_owned(), checked);
+    }
     responses.insert(success.status.as_str().to_owned(), answer);
     for status in problem_statuses(route) {
         let name = if status == 401 {
@@ -260,6 +279,16 @@ fn responses(route: &Route, schemas: &mut Schemas) -> Value {
         };
         let target = format!("#/components/responses/{name}");
         responses.insert(status.to_string(), json!({ "$ref": target }));
+    }
+    if route.is_view() {
+        let schema = match success.body.filter(|_| route.only_reads) {
+            Some(body) => (body.schema)(&mut schemas.answers),
+            None => schemas.answers.subschema_for::<UnavailableView>(),
+        };
+        let mut unavailable = problem(false);
+        unavailable["description"] = json!("Observed state cannot be worked out, or a problem.");
+        unavailable["content"]["application/json"] = json!({ "schema": schema });
+        responses.insert("503".to_owned(), unavailable);
     }
     Value::Object(responses)
 }
@@ -273,8 +302,16 @@ fn problem_statuses(route: &Route) -> Vec<u16> {
     }
     // 409: any request can meet a recovery start before its entry.
     let mut statuses = vec![400, 401, 403, 404, 409, 500, 503];
-    if route.mutates() {
+    if route.has_key() {
         statuses.extend([412, 422, 428]);
+    } else if route.mutates() {
+        statuses.push(412);
+    }
+    if route.manners == Manners::Observed && route.request.is_some() {
+        statuses.extend([413, 415]);
+    }
+    if route.id == routes::PostObservationInput::ID {
+        statuses.extend([422, 429]);
     }
     if !route.implemented {
         statuses.push(501);

@@ -1,6 +1,8 @@
 //! What a request brings beside its path: the query of a read, the headers and body of a write.
 
-use bronzeward_api::routes::Endpoint;
+use bronzeward_api::bodies::observed::VERIFICATION_HEADER;
+use bronzeward_api::routes::{Endpoint, Manners};
+use bronzeward_words::id::VerificationId;
 use reqwest::RequestBuilder;
 use reqwest::header::IF_MATCH;
 
@@ -25,7 +27,7 @@ impl<E: Endpoint> Brings<E> for () {
 impl<E: Endpoint> Brings<E> for &Paging {
     fn onto(self, request: RequestBuilder) -> Result<RequestBuilder, ClientError> {
         const { assert!(!E::ROUTE.mutates(), "a write has a key") };
-        let pairs = self.pairs();
+        let pairs = self.pairs(E::ROUTE.manners);
         Ok(match pairs.is_empty() {
             true => request,
             false => request.query(&pairs),
@@ -50,6 +52,51 @@ impl<E: Endpoint> Brings<E> for (&Write, &E::Request) {
         const { assert!(E::ROUTE.request.is_some(), "the route takes no body") };
         let (write, body) = self;
         Ok(write.headers(request)?.json(body))
+    }
+}
+
+/// The body of a request that needs no key: an input, a command about a decision, a pause, GraphQL.
+pub struct Unkeyed<'b, T> {
+    body: &'b T,
+    expected_epoch: Option<String>,
+    verification: Option<VerificationId>,
+}
+
+impl<'b, T> Unkeyed<'b, T> {
+    pub fn new(body: &'b T) -> Self {
+        Self {
+            body,
+            expected_epoch: None,
+            verification: None,
+        }
+    }
+
+    /// The epoch the caller decided in.
+    #[must_use]
+    pub fn expecting(mut self, epoch: impl Into<String>) -> Self {
+        self.expected_epoch = Some(epoch.into());
+        self
+    }
+
+    /// Marks an input as this reading's.
+    #[must_use]
+    pub fn verifying(mut self, read: VerificationId) -> Self {
+        self.verification = Some(read);
+        self
+    }
+}
+
+impl<E: Endpoint> Brings<E> for Unkeyed<'_, E::Request> {
+    fn onto(self, mut request: RequestBuilder) -> Result<RequestBuilder, ClientError> {
+        const { assert!(E::ROUTE.request.is_some(), "the route takes no body") };
+        const { assert!(!E::ROUTE.has_key(), "this write has a key") };
+        if let Some(epoch) = &self.expected_epoch {
+            request = request.header("Bronzeward-Expected-Epoch", header(epoch)?);
+        }
+        if let Some(read) = self.verification {
+            request = request.header(VERIFICATION_HEADER, read.to_string());
+        }
+        Ok(request.json(self.body))
     }
 }
 
@@ -90,7 +137,7 @@ impl Paging {
         }
     }
 
-    /// At most this many items, 1 to 500.
+    /// At most this many items, 1 to 500; of a view, 1 to 100.
     #[must_use]
     pub fn limit(mut self, limit: u16) -> Self {
         self.limit = Some(limit.to_string());
@@ -111,13 +158,14 @@ impl Paging {
         self
     }
 
-    fn pairs(&self) -> Vec<(&str, &str)> {
+    fn pairs(&self, manners: Manners) -> Vec<(&str, &str)> {
+        let [length, place] = manners.paging();
         let filters = self.filters.iter();
         let filters = filters.map(|(name, value)| (*name, Some(value.as_str())));
         let paging = [
             ("order", self.order.map(Direction::as_str)),
-            ("cursor", self.cursor.as_deref()),
-            ("limit", self.limit.as_deref()),
+            (place, self.cursor.as_deref()),
+            (length, self.limit.as_deref()),
         ];
         let all = filters.chain(paging);
         all.filter_map(|(name, value)| value.map(|value| (name, value)))

@@ -1,6 +1,7 @@
 //! One request and its answer: the only place that builds and reads HTTP.
 
-use bronzeward_api::bodies::problem::Problem;
+use bronzeward_api::bodies::observed::UnavailableView;
+use bronzeward_api::bodies::problem::{Problem, TYPE_PREFIX};
 use bronzeward_api::routes::{Access, Endpoint};
 use reqwest::header::{AUTHORIZATION, ETAG, HeaderMap, HeaderValue, LOCATION};
 use reqwest::{RequestBuilder, StatusCode, Url};
@@ -12,7 +13,8 @@ type Called<T> = Result<Answer<T>, ClientError>;
 
 impl Client {
     /// Sends a request to `route` with what it brings: `()`, a page's [`Paging`](crate::Paging),
-    /// a [`Write`](crate::Write), or a write with its body.
+    /// a [`Write`](crate::Write), a write with its body, or an
+    /// [`Unkeyed`](crate::Unkeyed) body.
     pub async fn send<E: Endpoint>(&self, route: E, with: impl Brings<E>) -> Called<E::Answer> {
         let mut request = self
             .http
@@ -82,6 +84,20 @@ fn text(headers: &HeaderMap, name: &str) -> Option<String> {
     headers.get(name)?.to_str().ok().map(str::to_owned)
 }
 
+/// A view that cannot be worked out, as the problem that it amounts to, with its `reason`.
+fn unavailable(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> Option<Problem> {
+    let view: UnavailableView = serde_json::from_slice(body).ok()?;
+    let reason = view.context.reason.as_str();
+    Some(Problem {
+        kind: format!("{TYPE_PREFIX}dependency-unavailable"),
+        title: "Observed state is unavailable".to_owned(),
+        status: status.as_u16(),
+        detail: Some(format!("The reason is {reason}.")),
+        instance: text(headers, "Bronzeward-Request-ID").unwrap_or_default(),
+        members: [("reason".to_owned(), reason.into())].into_iter().collect(),
+    })
+}
+
 pub(crate) fn read<T: DeserializeOwned>(
     status: StatusCode,
     headers: &HeaderMap,
@@ -92,12 +108,13 @@ pub(crate) fn read<T: DeserializeOwned>(
         status: status.as_u16(),
     };
     if !status.is_success() {
-        return match serde_json::from_slice::<Problem>(body) {
-            Ok(problem) => Err(ClientError::Problem {
+        let problem = serde_json::from_slice::<Problem>(body).ok();
+        return match problem.or_else(|| unavailable(status, headers, body)) {
+            Some(problem) => Err(ClientError::Problem {
                 problem: Box::new(problem),
                 epoch,
             }),
-            Err(_) => Err(not_understood),
+            None => Err(not_understood),
         };
     }
     // An answer without a body is read as nothing.

@@ -18,7 +18,7 @@ use std::fmt;
 use std::sync::Arc;
 
 pub use answer::{Answer, Arrived};
-pub use brings::{Brings, Direction, Paging};
+pub use brings::{Brings, Direction, Paging, Unkeyed};
 pub use bronzeward_api as api;
 pub use error::{ClientError, Transport};
 pub use raw::Events;

@@ -4,15 +4,13 @@
 
 use std::collections::BTreeMap;
 
-use bronzeward_api::routes::{Parameter, Route};
+use bronzeward_api::bodies::observed::FILTER_BYTES;
+use bronzeward_api::routes::{Manners, Parameter, Route};
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id;
 use bronzeward_words::name::MachineName;
 
-/// The length of a page that asks for none, and the longest.
-pub const DEFAULT_LIMIT: u16 = 50;
-pub const MAX_LIMIT: u16 = 500;
 /// The most identifiers one read resolves.
 pub const MAX_IDENTIFIERS: usize = 100;
 
@@ -47,10 +45,11 @@ fn refused(words: &'static str, parameter: &'static str) -> Problem {
 
 /// Reads a request's query for `route`.
 pub fn read(route: &Route, query: Option<&str>) -> Result<Query, Problem> {
+    let [length, place] = route.manners.paging();
     let mut read = Query {
         values: BTreeMap::new(),
         identifiers: Vec::new(),
-        limit: DEFAULT_LIMIT,
+        limit: route.manners.page_lengths().0,
         cursor: None,
     };
     let mut seen: Vec<&'static str> = Vec::new();
@@ -62,8 +61,8 @@ pub fn read(route: &Route, query: Option<&str>) -> Result<Query, Problem> {
             .find(|parameter| parameter.name() == name);
         let known = match (&*name, listed) {
             (_, Some(parameter)) => parameter.name(),
-            ("limit", None) if route.paginated => "limit",
-            ("cursor", None) if route.paginated => "cursor",
+            (name, None) if route.paginated && name == length => length,
+            (name, None) if route.paginated && name == place => place,
             _ => {
                 return Err(Problem::invalid_request(
                     "The route does not list a query parameter that was sent.",
@@ -90,8 +89,8 @@ pub fn read(route: &Route, query: Option<&str>) -> Result<Query, Problem> {
                     read.values.insert(known, value);
                 }
             }
-            None if known == "limit" => read.limit = limit(&value)?,
-            None => read.cursor = Some(cursor(value.into_owned())?),
+            None if known == length => read.limit = limit(route.manners, &value)?,
+            None => read.cursor = Some(cursor(place, value.into_owned())?),
         }
     }
     let asks = route
@@ -103,6 +102,7 @@ pub fn read(route: &Route, query: Option<&str>) -> Result<Query, Problem> {
             | Parameter::OneOf(..)
             | Parameter::Word(..)
             | Parameter::MachineName(..)
+            | Parameter::Exact(..)
             | Parameter::Time(..)
             | Parameter::Choice(..) => None,
         });
@@ -124,6 +124,7 @@ fn filter(parameter: Parameter, value: &str) -> Result<Option<String>, Problem> 
         Parameter::MachineName(name) => {
             (name, value.is_empty() || MachineName::parse(value).is_ok())
         }
+        Parameter::Exact(name) => (name, value.len() <= FILTER_BYTES && !value.contains('\0')),
         Parameter::Time(name) => (name, DbTime::parse_rfc3339(value).is_ok()),
         Parameter::Choice(name, values) => (name, values.contains(&value)),
         Parameter::Identifiers(name, prefixes) => (name, identifier(value, prefixes)),
@@ -131,7 +132,8 @@ fn filter(parameter: Parameter, value: &str) -> Result<Option<String>, Problem> 
     if !fits {
         return Err(refused("A query parameter is not of its kind.", name));
     }
-    Ok((!value.is_empty()).then(|| value.to_owned()))
+    let filters = !value.is_empty() || matches!(parameter, Parameter::Exact(_));
+    Ok(filters.then(|| value.to_owned()))
 }
 
 fn word(value: &str) -> bool {
@@ -145,23 +147,27 @@ fn identifier(value: &str, prefixes: &[&str]) -> bool {
     id::is_identifier(value, prefixes)
 }
 
-fn limit(value: &str) -> Result<u16, Problem> {
-    let refusal = || refused("A page has 1 to 500 items.", "limit");
+fn limit(manners: Manners, value: &str) -> Result<u16, Problem> {
+    let ([length, _], (_, most)) = (manners.paging(), manners.page_lengths());
+    let refusal = || {
+        let words = Problem::invalid_request("A page has 1 to ").name(most);
+        words.say(" items.").naming("parameter", length)
+    };
     let digits = !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_digit());
     let number: u16 = digits
         .then(|| value.parse().ok())
         .flatten()
         .ok_or_else(refusal)?;
-    if (1..=MAX_LIMIT).contains(&number) {
+    if (1..=most).contains(&number) {
         Ok(number)
     } else {
         Err(refusal())
     }
 }
 
-fn cursor(value: String) -> Result<String, Problem> {
+fn cursor(name: &'static str, value: String) -> Result<String, Problem> {
     if value.is_empty() {
-        return Err(refused("A cursor that is sent is not empty.", "cursor"));
+        return Err(refused("A cursor that is sent is not empty.", name));
     }
     Ok(value)
 }

@@ -15,6 +15,7 @@ pub mod head;
 pub mod identity;
 pub mod ingestion;
 pub mod machine;
+pub mod observed;
 pub mod operation;
 pub mod plan;
 pub mod preview;

@@ -15,6 +15,7 @@ pub enum Feature {
     Execution,
     Ingestion,
     Publication,
+    Observed,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -42,6 +42,7 @@ table! {
     act::routes,
     recovery::routes,
     dependency::routes,
+    observed::routes,
     identity::routes,
     server::routes,
     recovery::acts,
@@ -115,6 +116,34 @@ impl Start {
     }
 }
 
+/// How a route is spoken to, beside what all share: credentials, epochs, headers and problems.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Manners {
+    /// Camel case, RFC 3339, an Idempotency-Key on writes, `limit` and `cursor`.
+    Own,
+    /// Those that collectors and scripts of observed state expect: snake case, Unix seconds, no
+    /// look at an Idempotency-Key, `first` and `after`.
+    Observed,
+}
+
+impl Manners {
+    /// The parameters for a page's length and for where it begins.
+    pub const fn paging(self) -> [&'static str; 2] {
+        match self {
+            Manners::Own => ["limit", "cursor"],
+            Manners::Observed => ["first", "after"],
+        }
+    }
+
+    /// The length of a page that asks for none, and the longest.
+    pub const fn page_lengths(self) -> (u16, u16) {
+        match self {
+            Manners::Own => (50, 500),
+            Manners::Observed => (25, 100),
+        }
+    }
+}
+
 /// A body's type, as the schema generator sees it.
 #[derive(Clone, Copy)]
 pub struct Body {
@@ -141,6 +170,8 @@ pub struct Success {
     pub streamed: bool,
     pub etag: bool,
     pub location: bool,
+    /// Whether a request may ask for a check alone, which answers 200 without a Location.
+    pub checks: bool,
 }
 
 /// A query parameter a route lists; any other is refused.
@@ -154,6 +185,8 @@ pub enum Parameter {
     Word(&'static str),
     /// A filter by a machine's name; empty does not filter.
     MachineName(&'static str),
+    /// A filter by any text of up to 2,048 bytes, the empty one too.
+    Exact(&'static str),
     /// An RFC 3339 time; empty is refused.
     Time(&'static str),
     /// One of these values; empty is refused.
@@ -169,6 +202,7 @@ impl Parameter {
             | Parameter::OneOf(name, _)
             | Parameter::Word(name)
             | Parameter::MachineName(name)
+            | Parameter::Exact(name)
             | Parameter::Time(name)
             | Parameter::Choice(name, _)
             | Parameter::Identifiers(name, _) => name,
@@ -191,7 +225,12 @@ pub struct Route {
     pub if_match: bool,
     /// The fingerprint is keyed: the body can carry unextracted input.
     pub keyed_fingerprint: bool,
+    pub manners: Manners,
+    /// A POST that changes nothing.
+    pub only_reads: bool,
     pub request: Option<Body>,
+    /// The longest body of a request.
+    pub body_bytes: usize,
     pub success: Success,
     pub paginated: bool,
     pub parameters: &'static [Parameter],
@@ -230,9 +269,19 @@ impl Verb {
 }
 
 impl Route {
-    /// Whether it writes: every such request carries an Idempotency-Key.
+    /// Whether it writes.
     pub const fn mutates(&self) -> bool {
-        !matches!(self.method, Verb::Get)
+        !matches!(self.method, Verb::Get) && !self.only_reads
+    }
+
+    /// Whether a request carries an Idempotency-Key.
+    pub const fn has_key(&self) -> bool {
+        self.mutates() && matches!(self.manners, Manners::Own)
+    }
+
+    /// Whether it shows observed state, and says `unavailable` where it cannot.
+    pub const fn is_view(&self) -> bool {
+        !self.mutates() && matches!(self.manners, Manners::Observed)
     }
 
     /// The identifier of its operation in the API's document.

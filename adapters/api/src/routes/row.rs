@@ -4,7 +4,7 @@ use bronzeward_words::{Action, Role};
 use http::StatusCode;
 use schemars::JsonSchema;
 
-use super::{Access, Body, Parameter, Route, Start, Success, Verb};
+use super::{Access, Body, Manners, Parameter, Route, Start, Success, Verb};
 
 pub(crate) const BY_MACHINE: Parameter = Parameter::Identifier("machine", &["mch"]);
 pub(crate) const BY_CLUSTER: Parameter = Parameter::Identifier("cluster", &["cl"]);
@@ -73,13 +73,17 @@ impl Route {
             human_only: false,
             if_match: false,
             keyed_fingerprint: false,
+            manners: Manners::Own,
+            only_reads: false,
             request: None,
+            body_bytes: crate::MAX_BODY_BYTES,
             success: Success {
                 status: StatusCode::OK,
                 body: None,
                 streamed: false,
                 etag: false,
                 location: false,
+                checks: false,
             },
             paginated: false,
             parameters: &[],
@@ -120,6 +124,31 @@ impl Route {
     pub(crate) const fn located(mut self) -> Self {
         self.success.location = true;
         self
+    }
+
+    pub(crate) const fn checks(mut self) -> Self {
+        self.success.checks = true;
+        self
+    }
+
+    pub(crate) const fn body_bytes(mut self, most: usize) -> Self {
+        self.body_bytes = most;
+        self
+    }
+
+    pub(crate) const fn observed(mut self) -> Self {
+        self.manners = Manners::Observed;
+        self
+    }
+
+    pub(crate) const fn only_reads(mut self) -> Self {
+        self.only_reads = true;
+        self
+    }
+
+    /// A view of observed state, with these filters.
+    pub(crate) const fn view(self, filters: &'static [Parameter]) -> Self {
+        self.observed().paged(filters)
     }
 
     /// A write: whoever may do the act may call it.

@@ -69,7 +69,7 @@ fn described(operation: &Value) -> BTreeMap<&'static str, Value> {
         .as_object()
         .unwrap()
         .keys()
-        .find(|status| status.starts_with('2'))
+        .rfind(|status| status.starts_with('2'))
         .cloned();
     BTreeMap::from([
         ("roles", operation["x-bronzeward-roles"].clone()),
@@ -96,7 +96,7 @@ fn stated(route: &Route) -> BTreeMap<&'static str, Value> {
         .collect();
     let mut query: BTreeSet<&str> = route.parameters.iter().map(|one| one.name()).collect();
     if route.paginated {
-        query.extend(["limit", "cursor"]);
+        query.extend(route.manners.paging());
     }
     let path: BTreeSet<&str> = route.path_parameters().collect();
     BTreeMap::from([
@@ -106,7 +106,7 @@ fn stated(route: &Route) -> BTreeMap<&'static str, Value> {
         ("if-match-parameter", route.if_match.into()),
         ("start", route.start.as_str().into()),
         ("implemented", route.implemented.into()),
-        ("key", route.mutates().into()),
+        ("key", route.has_key().into()),
         ("body", route.request.is_some().into()),
         ("path", path.into_iter().collect()),
         ("query", query.into_iter().collect()),
@@ -205,6 +205,8 @@ fn no_answer_declares_a_member_the_contract_keeps_back() {
                     // Places and reasons of what was taken, never a value.
                     | ("Ingestion" | "DraftUpdate", "secrets")
                     | ("PutFragment" | "StartIngestion", "notSecret")
+                    // Of a request.
+                    | ("ObservationInput", "payload")
             );
             let kept_back = [
                 "digest",

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::routes::{self, Access, Start};
+use crate::routes::{self, Access, Manners, Start};
 use bronzeward_words::Role;
 
 /// Method, path, roles (`any`, `credential`, `-` or their initials in order), then
-/// flags: `h` human only, `m` If-Match, `k` keyed fingerprint, `n` not yet served.
+/// flags: `h` human only, `m` If-Match, `k` keyed fingerprint, `n` not yet served, `o` the
+/// manners of observed state.
 const CONTRACT: &str = "
 GET /livez - .
 GET /readyz - .
@@ -95,6 +96,24 @@ POST /api/v1/operations/{}/attempts/{}/accountings r h
 POST /api/v1/operations/{}/takeovers r h
 POST /api/v1/operations/{}/resolutions r h
 POST /api/v1/identity-revocations r h
+POST /api/v1/observation-inputs any ko
+GET /api/v1/observations/collections any o
+GET /api/v1/observations/resources any o
+GET /api/v1/observations/differences any o
+GET /api/v1/observations/decisions any o
+POST /graphql any o
+POST /api/v1/observations/decisions/{}/approve A ho
+POST /api/v1/observations/decisions/{}/reject A ho
+POST /api/v1/observations/pause A,a,p,r o
+POST /api/v1/observation-configurations p .
+GET /api/v1/observation-configurations any .
+GET /api/v1/observation-configurations/{} any .
+GET /api/v1/observation-runs any .
+GET /api/v1/observation-runs/{} any .
+POST /api/v1/observation-runs v,a,p .
+POST /api/v1/observation-runs/{}/starts v,a,p .
+POST /api/v1/observation-runs/{}/ends v,a,p .
+POST /api/v1/observation-runs/{}/reads r,v,a,p .
 ";
 
 fn initials(access: Access) -> String {
@@ -127,6 +146,7 @@ fn line(route: &routes::Route) -> String {
         (route.if_match, 'm'),
         (route.keyed_fingerprint, 'k'),
         (!route.implemented, 'n'),
+        (route.manners == Manners::Observed, 'o'),
     ]
     .into_iter()
     .filter_map(|(set, flag)| set.then_some(flag))
@@ -167,7 +187,7 @@ fn every_write_but_a_removal_takes_a_body_and_no_read_does() {
         let removal = route.method == routes::Verb::Delete;
         assert_eq!(
             route.request.is_some(),
-            route.mutates() && !removal,
+            (route.mutates() && !removal) || route.only_reads,
             "{:?}",
             route.id
         );

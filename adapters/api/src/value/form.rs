@@ -93,6 +93,21 @@ impl TextForm for SmbiosUuid {
     }
 }
 
+/// Any other UUID, spelled as that one is.
+pub struct Uuid;
+impl TextForm for Uuid {
+    const RULE: &'static str = "uuid-form";
+    const NAME: &'static str = "Uuid";
+
+    fn canonical(text: &str) -> Option<String> {
+        SmbiosUuid::canonical(text)
+    }
+
+    fn keywords() -> Value {
+        SmbiosUuid::keywords()
+    }
+}
+
 fn printable(text: &str) -> bool {
     within(text, 1, 128) && text.bytes().all(|byte| matches!(byte, 0x20..=0x7e))
 }

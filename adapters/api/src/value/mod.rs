@@ -33,6 +33,7 @@ pub(crate) const RULES: &[&str] = &[
     "talos-endpoint-form",
     "talos-node-id-form",
     "title-form",
+    "uuid-form",
 ];
 
 /// One form of text: its rule, its schema, and the canonical text of an input.

@@ -136,6 +136,9 @@ guarded!(plan_state {
     state: state
 });
 guarded!(drift_record { state: state });
+guarded!(observed_input {
+    state: normalization
+});
 guarded!(automation_token {
     unexpired: expires_at
 });

@@ -104,6 +104,10 @@ impl<M: Access> Find<Unended, OperationRow> for PgRows<M> {
                 .filter(dsl::kind.eq("ingest"))
                 .filter(dsl::state.eq("running")),
             Unended::OfPlans => all
+                .filter(dsl::plan_id.is_not_null())
+                .filter(dsl::state.eq_any(HOLDING))
+                .filter(dsl::retired.eq(false)),
+            Unended::Holding => all
                 .filter(dsl::state.eq_any(HOLDING))
                 .filter(dsl::retired.eq(false)),
         };

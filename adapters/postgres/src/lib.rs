@@ -25,6 +25,7 @@ mod locks;
 mod machine;
 pub mod migrate;
 mod node_observation;
+mod observed;
 mod operation;
 mod page;
 mod plan;

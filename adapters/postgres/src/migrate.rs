@@ -115,6 +115,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0013_previews.sql"),
         published: None,
     },
+    Migration {
+        version: 14,
+        name: "observed_state",
+        sql: include_str!("../../../migrations/0014_observed_state.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

@@ -538,6 +538,201 @@ diesel::table! {
 }
 
 diesel::table! {
+    observed_approval (decision_id, revision) {
+        decision_id -> Text,
+        revision -> Int8,
+        material -> Text,
+        approved -> Bool,
+        self_approval_reasons -> Array<Nullable<Text>>,
+        principal_id -> Text,
+        role -> Text,
+        epoch -> Text,
+        act_id -> Text,
+        at -> Timestamptz,
+    }
+}
+
+diesel::table! {
+    observed_collection (collection_digest) {
+        collection_digest -> Bytea,
+        producer -> Text,
+        name -> Text,
+        recipe -> Nullable<Text>,
+        latest_read_at -> Nullable<Int8>,
+        latest_sequence -> Nullable<Int8>,
+        complete_read_at -> Nullable<Int8>,
+        complete_sequence -> Nullable<Int8>,
+        complete_submission -> Nullable<Text>,
+        complete_sender -> Nullable<Text>,
+        failure -> Nullable<Text>,
+        floor_read_at -> Nullable<Int8>,
+        floor_sequence -> Nullable<Int8>,
+        row_count -> Int8,
+        authority_epoch -> Int8,
+    }
+}
+
+diesel::table! {
+    observed_decision (id) {
+        id -> Text,
+        number -> Int8,
+        state -> Text,
+        revision -> Int8,
+        terms -> Text,
+        material -> Text,
+        subject_digest -> Bytea,
+        action -> Text,
+        producer -> Text,
+        collection -> Text,
+        key -> Text,
+        name -> Text,
+        approval_state -> Text,
+        approved_by -> Nullable<Text>,
+        approved_at -> Nullable<Timestamptz>,
+        approved_epoch -> Nullable<Text>,
+        self_approval_reasons -> Array<Nullable<Text>>,
+        run_id -> Nullable<Text>,
+        scope_closed_at -> Nullable<Timestamptz>,
+        converged_read_at -> Nullable<Int8>,
+        opened_at -> Timestamptz,
+        closed_at -> Nullable<Timestamptz>,
+        archived -> Bool,
+    }
+}
+
+diesel::table! {
+    observed_file (sha256) {
+        sha256 -> Text,
+        content -> Bytea,
+    }
+}
+
+diesel::table! {
+    observed_input (producer_digest, slot) {
+        producer_digest -> Bytea,
+        slot -> Int8,
+        producer -> Text,
+        sequence -> Int8,
+        submission -> Text,
+        fingerprint -> Bytea,
+        fingerprint_key -> Nullable<Text>,
+        read_at -> Int8,
+        collections -> Text,
+        modules_id -> Text,
+        normalization -> Text,
+        failures -> Text,
+        body_bytes -> Int8,
+        read_id -> Nullable<Text>,
+        principal_id -> Text,
+        epoch -> Text,
+        received_at -> Timestamptz,
+        ended_at -> Nullable<Timestamptz>,
+        body -> Nullable<Text>,
+    }
+}
+
+diesel::table! {
+    observed_modules (id) {
+        id -> Text,
+        evaluator -> Text,
+        outline -> Text,
+        definitions -> Text,
+        principal_id -> Text,
+        role -> Text,
+        epoch -> Text,
+        act_id -> Text,
+        at -> Timestamptz,
+    }
+}
+
+diesel::table! {
+    observed_producer (producer_digest) {
+        producer_digest -> Bytea,
+        producer -> Text,
+        last_sequence -> Int8,
+        retired_read_at -> Nullable<Int8>,
+        recent -> Array<Nullable<Timestamptz>>,
+    }
+}
+
+diesel::table! {
+    observed_read (id) {
+        id -> Text,
+        seq -> Int8,
+        run_id -> Text,
+        principal_id -> Text,
+        epoch -> Text,
+        act_id -> Text,
+        at -> Timestamptz,
+        until -> Timestamptz,
+        used -> Bool,
+    }
+}
+
+diesel::table! {
+    observed_row (collection_digest, key_digest) {
+        collection_digest -> Bytea,
+        key_digest -> Bytea,
+        key -> Text,
+        name -> Nullable<Text>,
+        row_values -> Text,
+        read_at -> Int8,
+        sequence -> Int8,
+        submission -> Text,
+        sender -> Text,
+        gone_at -> Nullable<Timestamptz>,
+    }
+}
+
+diesel::table! {
+    observed_run (id) {
+        id -> Text,
+        decision_id -> Text,
+        terms -> Text,
+        origin -> Text,
+        scope_digest -> Bytea,
+        automatic -> Bool,
+        runner_id -> Text,
+        epoch -> Text,
+        taken_at -> Timestamptz,
+        started_at -> Nullable<Timestamptz>,
+        ended_at -> Nullable<Timestamptz>,
+        exit_code -> Nullable<Int4>,
+        overdue -> Bool,
+        missing -> Array<Nullable<Text>>,
+        outcome -> Nullable<Text>,
+        proof_read_at -> Nullable<Int8>,
+        proof -> Nullable<Text>,
+        closed_at -> Nullable<Timestamptz>,
+    }
+}
+
+diesel::table! {
+    observed_state (singleton) {
+        singleton -> Bool,
+        modules_id -> Nullable<Text>,
+        observation_revision -> Int8,
+        control_revision -> Int8,
+        paused -> Bool,
+        paused_actions -> Array<Nullable<Text>>,
+        last_decision -> Int8,
+        decisions -> Int8,
+        latest_at -> Nullable<Timestamptz>,
+    }
+}
+
+diesel::table! {
+    observed_unconfirmed (subject_digest) {
+        subject_digest -> Bytea,
+        subject -> Text,
+        material -> Text,
+        read_at -> Int8,
+        sequence -> Int8,
+        reads -> Int8,
+    }
+}
+
+diesel::table! {
     operation (id) {
         id -> Text,
         seq -> Int8,
@@ -1135,6 +1330,27 @@ diesel::joinable!(observation_start -> machine (machine_id));
 diesel::joinable!(observation_start -> operation (operation_id));
 diesel::joinable!(observation_start -> plan (plan_id));
 diesel::joinable!(observation_start -> recovery_epoch (epoch));
+diesel::joinable!(observed_approval -> act (act_id));
+diesel::joinable!(observed_approval -> observed_decision (decision_id));
+diesel::joinable!(observed_approval -> principal (principal_id));
+diesel::joinable!(observed_approval -> recovery_epoch (epoch));
+diesel::joinable!(observed_decision -> principal (approved_by));
+diesel::joinable!(observed_decision -> recovery_epoch (approved_epoch));
+diesel::joinable!(observed_input -> observed_modules (modules_id));
+diesel::joinable!(observed_input -> observed_read (read_id));
+diesel::joinable!(observed_input -> principal (principal_id));
+diesel::joinable!(observed_input -> recovery_epoch (epoch));
+diesel::joinable!(observed_modules -> act (act_id));
+diesel::joinable!(observed_modules -> principal (principal_id));
+diesel::joinable!(observed_modules -> recovery_epoch (epoch));
+diesel::joinable!(observed_read -> act (act_id));
+diesel::joinable!(observed_read -> observed_run (run_id));
+diesel::joinable!(observed_read -> principal (principal_id));
+diesel::joinable!(observed_read -> recovery_epoch (epoch));
+diesel::joinable!(observed_row -> observed_collection (collection_digest));
+diesel::joinable!(observed_run -> principal (runner_id));
+diesel::joinable!(observed_run -> recovery_epoch (epoch));
+diesel::joinable!(observed_state -> observed_modules (modules_id));
 diesel::joinable!(operation -> cluster (cluster_id));
 diesel::joinable!(operation -> draft (draft_id));
 diesel::joinable!(operation -> import_base_revision (result_import_base));

@@ -163,6 +163,19 @@ macro_rules! insert {
 
 pub(crate) use insert;
 
+/// Inserts the row of a key, or gives the one that is there these [`values`].
+macro_rules! replace {
+    ($tx:ident, $table:ident[$column:ident: $key:expr] $values:tt) => {{
+        let key = $crate::schema::$table::$column;
+        let values = $crate::stored::values!($table $values);
+        let insert = diesel::insert_into($crate::schema::$table::table);
+        let insert = insert.values((key.eq($key), values.clone()));
+        $crate::convert::one($tx.execute(insert.on_conflict(key).do_update().set(values)).await?)
+    }};
+}
+
+pub(crate) use replace;
+
 /// Updates the row of a key if it is as the guard says.
 macro_rules! save {
     ($tx:ident, $table:ident, $key:expr, $guard:expr, $values:expr) => {{

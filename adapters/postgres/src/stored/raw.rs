@@ -91,6 +91,7 @@ plain! {
     Jsonb => Value,
     Timestamptz => Stamp,
     Array<Nullable<Text>> => Vec<Option<String>>,
+    Array<Nullable<Timestamptz>> => Vec<Option<Stamp>>,
 }
 
 impl<S: Sql> Sql for Nullable<S> {

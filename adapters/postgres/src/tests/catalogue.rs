@@ -44,6 +44,7 @@ fn diesel_type(postgres: &str) -> &str {
         "timestamptz" => "Timestamptz",
         "xid8" => "Xid8",
         "_text" => "Array<Nullable<Text>>",
+        "_timestamptz" => "Array<Nullable<Timestamptz>>",
         other => panic!("{other} has no Diesel type in this test"),
     }
 }
@@ -84,7 +85,7 @@ async fn an_identifier_column_takes_its_own_form_only() {
     let client = support::session(&database).await;
     let prefixes = [
         "cl", "mch", "frv", "prv", "asr", "ibr", "drf", "rel", "dep", "dal", "ep", "pln", "apr",
-        "op", "att", "obs", "idn", "tok", "ing", "act", "req", "pvw",
+        "op", "att", "obs", "idn", "tok", "ing", "act", "req", "pvw", "ocf", "dcn", "ver",
     ];
     for prefix in prefixes {
         let own = id(prefix, 3);

@@ -7,7 +7,7 @@ use super::support::{self, id};
 use tokio_postgres::Client;
 
 /// Rows of these are inserted and never changed.
-const IMMUTABLE: [&str; 48] = [
+const IMMUTABLE: [&str; 51] = [
     "accounting",
     "act",
     "adoption_record",
@@ -30,6 +30,9 @@ const IMMUTABLE: [&str; 48] = [
     "machine_endpoint_change",
     "observation",
     "observation_start",
+    "observed_approval",
+    "observed_file",
+    "observed_modules",
     "plan",
     "plan_cancellation",
     "preview",
@@ -59,7 +62,7 @@ const IMMUTABLE: [&str; 48] = [
 ];
 
 /// These change in place and are never deleted from.
-const MUTABLE: [&str; 16] = [
+const MUTABLE: [&str; 25] = [
     "automation_token",
     "cluster",
     "dependency_monitor",
@@ -71,6 +74,15 @@ const MUTABLE: [&str; 16] = [
     "installation_state",
     "machine",
     "machine_state",
+    "observed_collection",
+    "observed_decision",
+    "observed_input",
+    "observed_producer",
+    "observed_read",
+    "observed_row",
+    "observed_run",
+    "observed_state",
+    "observed_unconfirmed",
     "operation",
     "plan_state",
     "principal",

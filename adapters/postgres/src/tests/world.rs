@@ -14,6 +14,9 @@ use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::node::{
     ApplyReply, Asked, NodeObservation, NodeReader, NodeWriter, NotUsable, ReadLimits, TalosAccess,
 };
+use bronzeward_engine::ports::normaliser::{
+    Evaluated, Evaluation, Normaliser, NormaliserError, NormaliserFlaw,
+};
 use bronzeward_engine::ports::provider::{
     self, Ciphertext, CompilerSecrets, Creation, DependencyMetadata, ExecutorSecrets, Failure,
     Generation, IngestionSecrets, KeyedDigest,
@@ -59,6 +62,7 @@ impl<R: Rules> World for Stored<R> {
     type Reader = Nobody;
     type Writer = Nobody;
     type Renderer = Nobody;
+    type Normaliser = Nobody;
 }
 
 /// The database of a process by name.
@@ -258,6 +262,20 @@ impl Renderer for Nobody {
     }
 
     async fn validate(&self, _: &Plaintext, _: Platform) -> Result<Validation, RenderError> {
+        match *self {}
+    }
+}
+
+impl Normaliser for Nobody {
+    async fn stamp(&self) -> Result<String, NormaliserError> {
+        match *self {}
+    }
+
+    async fn check(&self, _: &str) -> Result<Vec<NormaliserFlaw>, NormaliserError> {
+        match *self {}
+    }
+
+    async fn normalise(&self, _: &Evaluation) -> Result<Evaluated, NormaliserError> {
         match *self {}
     }
 }

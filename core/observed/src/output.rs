@@ -40,13 +40,13 @@ pub fn payload(body: &str) -> Result<&str, FailureCode> {
     }
 }
 
-enum Beyond {
+pub(crate) enum Beyond {
     Depth,
     Number,
 }
 
 /// Looks at the text, since a reader would already have rounded or run out of stack.
-fn beyond(json: &str) -> Option<Beyond> {
+pub(crate) fn beyond(json: &str) -> Option<Beyond> {
     let bytes = json.as_bytes();
     let (mut at, mut depth) = (0, 0_usize);
     while let Some(byte) = bytes.get(at) {

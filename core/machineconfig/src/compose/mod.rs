@@ -166,7 +166,8 @@ fn run<R: Rules>(
     let configuration = kept.as_ref().unwrap_or(configuration);
     let judged = judge(&mut dialogue, &known, &passes, &composed, configuration)?;
     let schema = &judged.schema;
-    report.review = review::render(&mut dialogue, &known, real, &pairs, &attribution, schema)?;
+    (report.review, report.values) =
+        review::render(&mut dialogue, &known, real, &pairs, &attribution, schema)?;
     known.check_output(real, &pairs, &attribution, &overrides)?;
     known.validated(&judged, report)?;
     Ok(Compiled {

@@ -70,6 +70,8 @@ pub struct Report {
     pub compose: View,
     pub validate: View,
     pub review: Review,
+    /// The documents of a review that is shown, as JSON.
+    pub values: Vec<serde_json::Value>,
 }
 
 impl Default for Report {
@@ -81,6 +83,7 @@ impl Default for Report {
             compose: View::Skipped,
             validate: View::Skipped,
             review: Review::NotComposed,
+            values: Vec::new(),
         }
     }
 }

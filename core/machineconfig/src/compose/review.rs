@@ -1,14 +1,18 @@
 //! Writes the redacted configuration, and withholds one that still shows a value.
 
 use crate::compose::provenance::{Attribution, Composition, Pair};
-use crate::redact::{MARK, configuration};
+use crate::redact::{MARK, configuration, values};
 use crate::renderer::{Dialogue, Pause, Request, SecretField, TextFormat};
 use crate::text::document::{Node, Stream, walk};
 use bronzeward_words::rules::{Rule, Rules};
+use serde_json::Value as Json;
 
 use super::Known;
 use super::records::Review;
 
+const WITHHELD: (Review, Vec<Json>) = (Review::Withheld, Vec::new());
+
+/// The review, and its documents as JSON.
 pub fn render<R: Rules>(
     dialogue: &mut Dialogue<'_>,
     known: &Known<'_, R>,
@@ -16,7 +20,7 @@ pub fn render<R: Rules>(
     pairs: &[Pair],
     attribution: &Attribution,
     schema: &[SecretField],
-) -> Result<Review, Pause> {
+) -> Result<(Review, Vec<Json>), Pause> {
     let mut trees = configuration::redacted(
         known.rules,
         &known.resolution,
@@ -35,7 +39,7 @@ pub fn render<R: Rules>(
     let answers = dialogue.ask(requests.collect())?;
     for (opened, answer) in trees.embedded.iter().zip(answers) {
         let Ok(text) = answer.text()? else {
-            return Ok(Review::Withheld);
+            return Ok(WITHHELD);
         };
         let document = trees.stream.documents.get_mut(opened.document);
         if let Some(holder) = document.and_then(|root| root.at_mut(&opened.place)) {
@@ -52,7 +56,7 @@ pub fn render<R: Rules>(
     };
     let mut answers = dialogue.ask(vec![request])?;
     let Ok(text) = answers.pop().ok_or(Pause::Misanswered)?.text()? else {
-        return Ok(Review::Withheld);
+        return Ok(WITHHELD);
     };
     let request = Request::Parse {
         format: TextFormat::Stream,
@@ -60,13 +64,16 @@ pub fn render<R: Rules>(
     };
     let mut answers = dialogue.ask(vec![request])?;
     let Ok(read) = answers.pop().ok_or(Pause::Misanswered)?.parsed()? else {
-        return Ok(Review::Withheld);
+        return Ok(WITHHELD);
     };
     let inner = trees.embedded.iter().map(|opened| &opened.root);
     let open = !shows(known, read.documents.iter().chain(inner));
     match known.rules.holds(Rule::RenderingChecked, open) {
-        true => Ok(Review::Shown(text.expose().to_string())),
-        false => Ok(Review::Withheld),
+        true => Ok((
+            Review::Shown(text.expose().to_string()),
+            values::documents(&read),
+        )),
+        false => Ok(WITHHELD),
     }
 }
 

@@ -8,6 +8,7 @@ pub mod message;
 pub mod paired;
 pub mod paths;
 pub mod stored;
+pub mod values;
 pub mod warning;
 
 use crate::secret::reference::Version;

@@ -1,10 +1,17 @@
 //! Reading a folder of modules, with every failure that it has.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_words::observed::ModuleRule;
 
-use super::{ModuleSet, Outline};
+use super::action::Actions;
+use super::files::Folder;
+use super::item::Item;
+use super::manifest::Module;
+use super::{ModuleSet, Outline, assets};
+
+/// What is the installation's own and no module's.
+const SETTINGS: &str = "bronzeward.toml";
 
 /// A file as it is sent.
 #[derive(Clone, PartialEq, Eq)]
@@ -38,6 +45,44 @@ pub struct Read {
 }
 
 /// `evaluator` is the stamp under which the recipes will count.
-pub fn read(_files: &[File], _evaluator: &str) -> Read {
-    Read::default()
+pub fn read(files: &[File], evaluator: &str) -> Read {
+    let folder = Folder::new(files);
+    let mut read = Read::default();
+    read.modules.evaluator = evaluator.to_owned();
+    let settings = folder.toml(SETTINGS);
+    let setting = |name| settings.as_ref().and_then(|settings| settings.get(name));
+    if let Some(settings) = &settings {
+        settings.has_only(&["runners", "readers", "params", "senders"]);
+    }
+    let modules = Module::all(&folder, setting("params"));
+    read.modules.assets = assets::read(&folder, &modules);
+    let actions = Actions::of(&folder, &modules);
+    actions.read_into(&mut read);
+    read.modules.runners = identities(setting("runners"), &mut read);
+    read.modules.readers = identities(setting("readers"), &mut read);
+    for senders in Item::members_of(setting("senders"), ModuleRule::Type) {
+        let names = identities(Some(senders), &mut read);
+        actions.expect_producer(&senders.name, senders);
+        if let Some(producer) = read.modules.producers.get_mut(&senders.name) {
+            producer.senders = Some(names);
+        }
+    }
+    read.outline = Outline {
+        producers: read.modules.producers.keys().cloned().collect(),
+        subscribers: read.modules.subscribers.keys().cloned().collect(),
+        files: folder.marks(),
+        unused: folder.unused(),
+    };
+    read.flaws = folder.flaws();
+    read
+}
+
+fn identities(list: Option<&Item<'_>>, read: &mut Read) -> BTreeSet<String> {
+    let named = Item::names_of(list, ModuleRule::Type);
+    for (name, item) in &named {
+        let absent = "names a service identity that is not there";
+        let flaw = item.as_flaw(ModuleRule::Reference, absent);
+        read.identities.push(((*name).to_owned(), flaw));
+    }
+    named.into_iter().map(|(name, _)| name.to_owned()).collect()
 }

@@ -1,10 +1,22 @@
 //! What the modules of an installation define, once their folder has passed every check.
 
+mod action;
+mod assets;
+mod conditions;
+mod files;
+mod folder;
+mod item;
+mod manifest;
+mod subscriber;
+mod work;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_words::observed::{Mode, ValueKind};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
+
+pub use folder::{File, Flaw, Read, read};
 
 use crate::vertex::{Condition, Properties};
 
@@ -122,7 +134,3 @@ pub struct Outline {
     /// What is kept and does nothing: paths of files, or `path#key` for a part of one.
     pub unused: Vec<String>,
 }
-
-mod folder;
-
-pub use folder::{File, Flaw, Read, read};

@@ -8,6 +8,8 @@ from . import licences
 from .inputs import CHECKOUT, PACKAGING, PARTS, Build, PackagingError, output
 from .tree import Tree, below
 
+RUNNER_UNIT = "bronzeward-runner@.service"
+
 COMPLETIONS = {
     "bash": "usr/share/bash-completion/completions/{}",
     "zsh": "usr/share/zsh/vendor-completions/_{}",
@@ -34,6 +36,7 @@ def server(build: Build) -> Package:
     further: Tree = {
         "etc/bronzeward/config.yaml": PACKAGING / "systemd/config.yaml",
         "usr/lib/systemd/system/bronzeward.service": PACKAGING / "systemd/bronzeward.service",
+        f"usr/lib/systemd/system/{RUNNER_UNIT}": PACKAGING / "systemd" / RUNNER_UNIT,
         "usr/share/bronzeward/alerts.yaml": PACKAGING / "alerts.yaml",
         "usr/share/bronzeward/dashboard.json": PACKAGING / "dashboard.json",
         **below("usr/share/bronzeward/openbao", CHECKOUT / "fixtures/openbao"),

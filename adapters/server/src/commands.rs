@@ -95,6 +95,12 @@ pub enum Command {
         #[command(subcommand)]
         command: TokenCommand,
     },
+    /// Carry out approved decisions, or read the world for their end, until a SIGTERM or SIGINT.
+    Runner {
+        /// The runner's own configuration file.
+        #[arg(long, value_name = "FILE")]
+        config: PathBuf,
+    },
     /// Print the script with which a shell completes these commands.
     Completion {
         /// The shell that reads it.
@@ -178,6 +184,10 @@ async fn run<R: Rules, D: Renderer + 'static>(
             }
         }
         Command::Token { command } => tokens::run(command, rules).await,
+        Command::Runner { config } => {
+            bronzeward_runner::run(&config).await?;
+            Ok(Vec::new())
+        }
         Command::CheckConfig(check) => check.run().map(|()| Vec::new()),
         Command::Doctor(doctor) => doctor.run(rules).await.map(|()| Vec::new()),
         Command::Completion { shell } => {

@@ -58,6 +58,8 @@ pub enum ServeError {
     Listener,
     #[error("orphans: {0}")]
     Orphans(bronzeward_engine::ingestion::orphans::Failed),
+    #[error("runner: {0}")]
+    Runner(#[from] bronzeward_runner::Refused),
     #[error("token: {0}")]
     Token(bronzeward_engine::principal::token::Refusal),
     /// Its checks are printed before.

@@ -58,6 +58,49 @@ fn the_unit_says_each_thing_once_and_starts_a_command_that_there_is() {
     assert!(Cli::try_parse_from(command[0].split(' ')).is_ok());
 }
 
+/// The guide's configuration for the runner's unit, under what systemd would give it.
+#[test]
+fn the_runners_unit_starts_a_runner_that_finds_its_token_among_the_credentials() {
+    let unit = fs::read_to_string(shipped("bronzeward-runner@.service")).unwrap();
+    let unit = unit.replace("%i", "resizer");
+    let value = |key| {
+        unit.lines()
+            .find_map(|line| line.strip_prefix(key))
+            .unwrap()
+    };
+    let guide = fs::read_to_string(shipped("../../docs/operator/observed.md")).unwrap();
+    let (_, section) = guide
+        .split_once("## Runner and reader as services")
+        .unwrap();
+    let config = section
+        .split("```")
+        .nth(1)
+        .unwrap()
+        .trim_start_matches("yaml");
+    let mut words: Vec<&str> = value("ExecStart=").split(' ').skip(1).collect();
+    let (credential, token) = value("LoadCredential=").split_once(':').unwrap();
+    assert!(section.contains(words.pop().unwrap()) && section.contains(token));
+
+    // A work folder that cannot be made ends it behind its token, before it asks anybody.
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("resizer.yaml");
+    let state = format!("/var/lib/{}", value("StateDirectory="));
+    assert!(config.contains(&state));
+    let config = config.replace("bronzeward.example", "127.0.0.1:0");
+    fs::write(&file, config.replace(&state, "resizer.yaml")).unwrap();
+    let said = || {
+        let mut runner = Command::new(env!("CARGO_BIN_EXE_bronzeward"));
+        let runner = runner.args(&words).arg(&file);
+        let ended = runner.env("CREDENTIALS_DIRECTORY", folder.path()).output();
+        String::from_utf8(ended.unwrap().stderr).unwrap()
+    };
+    assert!(said().contains("runner: tokenFile: "), "{}", said());
+    let token = folder.path().join(credential);
+    fs::write(&token, "planted").unwrap();
+    fs::set_permissions(token, Permissions::from_mode(0o400)).unwrap();
+    assert!(said().contains("runner: work: "), "{}", said());
+}
+
 #[test]
 fn the_units_filter_lets_the_renderer_be_confined() {
     let filter = values("SystemCallFilter");

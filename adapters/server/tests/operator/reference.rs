@@ -10,7 +10,7 @@ const PAGE: &str = "docs/reference/server.md";
 
 const OPENING: &str = "# The server's commands
 
-These need the server's host or its database. Everything else is done with [`bronzectl`](commands.md).
+All but `runner` need the server's host or its database. Everything else is done with [`bronzectl`](commands.md).
 A command exits with 0, with 1 if it or one of its checks fails, and with 2 on wrong usage.
 This page is printed from their help.
 ";

@@ -12,6 +12,7 @@ pub mod ingestion;
 mod lease;
 pub mod machine;
 pub mod node_observation;
+pub mod observed;
 pub mod operation;
 pub mod plan;
 pub mod ports;

@@ -7,6 +7,7 @@
 //! locks the job.
 
 pub mod level;
+mod open;
 mod transact;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,18 +25,21 @@ use bronzeward_words::id::{
 };
 use bronzeward_words::rules::{Rule, Rules};
 
+pub use open::{ActsTx, OpenTx};
 pub use transact::{Abort, Committed, Ended, Failure, Kind, Refusal, transact};
 
 use transact::Lent;
 
-use crate::ports::store::{DependencyRow, LockMode, Select, StoreError, StoreTx};
+use crate::ports::store::{
+    DependencyRow, LockMode, ObservedState, Select, StoreError, StoreTx, TheObserved,
+};
 use crate::rows::{
     ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
 };
 use bronzeward_words::id::HeadId;
 use level::{
     AlertLog, Approvals, Before, Claims, Dependencies, Draft, Heads, InstallationState, Key,
-    Machines, Monitor, Operations, PlanStates, Principals, Rollout, Start,
+    Machines, Monitor, Observed, Operations, PlanStates, Principals, Rollout, Start,
 };
 
 /// A transaction in its locking phase, at level `L` of the lock order.
@@ -186,6 +190,16 @@ impl<T: StoreTx, L> Tx<T, L> {
         self.lock_machine(machine, mode).await
     }
 
+    /// The one row under which everything of observed state changes.
+    pub async fn lock_observed(mut self) -> Result<(Tx<T, Observed>, ObservedState), StoreError>
+    where
+        L: Before<Observed>,
+    {
+        let (key, mode) = (BTreeSet::from([TheObserved]), Some(LockMode::Update));
+        let row = self.raw.lock_rows(&key, mode).await?.pop();
+        Ok((self.down(), row.ok_or(StoreError::Fault)?))
+    }
+
     pub async fn lock_heads(
         mut self,
         heads: &BTreeMap<HeadId, Option<LockMode>>,
@@ -318,69 +332,5 @@ impl<T: StoreTx, L> Tx<T, L> {
     {
         let row = self.raw.lock_monitor(mode.into(), most).await?;
         Ok((self.down(), Held { row }))
-    }
-}
-
-/// A transaction whose row locks are taken. One lock remains: the act order.
-#[must_use]
-pub struct OpenTx<T> {
-    raw: Lent<T>,
-}
-
-impl<T: StoreTx> OpenTx<T> {
-    /// Loads and writes. A failed statement poisons the transaction: its commit is refused.
-    pub fn rows(&mut self) -> &mut T {
-        &mut self.raw
-    }
-
-    /// The act-order lock, the last wait of a request's transaction; a request compares and
-    /// records no other time than this one.
-    pub async fn lock_acts(
-        mut self,
-        rules: &impl Rules,
-    ) -> Result<(ActsTx<T>, DbTime), StoreError> {
-        let lock = lock_by(rules, Rule::ActOrderLock, LockMode::Update);
-        let at = self.raw.lock_acts(lock.is_some()).await?;
-        let at = self.time(rules, at).await?;
-        Ok((ActsTx { raw: self.raw, at }, at))
-    }
-
-    /// The time that decides: the one read after the last lock, not that of the beginning.
-    pub(crate) async fn time(
-        &mut self,
-        rules: &impl Rules,
-        after_locks: DbTime,
-    ) -> Result<DbTime, StoreError> {
-        match rules.when(Rule::TimeAfterLastLock, after_locks) {
-            Some(at) => Ok(at),
-            None => self.raw.began().await,
-        }
-    }
-
-    /// Ends the body; [`transact`] commits.
-    pub fn done<V, R>(self, value: V) -> Result<Ended<T, V>, Abort<R>> {
-        Ok(Ended::new(self.raw, value))
-    }
-}
-
-/// A transaction that holds the act-order lock: only writes and the act follow.
-#[must_use]
-pub struct ActsTx<T> {
-    raw: Lent<T>,
-    at: DbTime,
-}
-
-impl<T: StoreTx> ActsTx<T> {
-    pub fn rows(&mut self) -> &mut T {
-        &mut self.raw
-    }
-
-    /// The time read after the act-order lock.
-    pub fn at(&self) -> DbTime {
-        self.at
-    }
-
-    pub fn done<V, R>(self, value: V) -> Result<Ended<T, V>, Abort<R>> {
-        Ok(Ended::new(self.raw, value))
     }
 }

@@ -96,6 +96,10 @@ impl<T, V> Ended<T, V> {
         Self { lent, value }
     }
 
+    pub(crate) fn map<O>(self, other: impl FnOnce(V) -> O) -> Ended<T, O> {
+        Ended::new(self.lent, other(self.value))
+    }
+
     fn give_back(self) -> V {
         drop(self.lent);
         self.value
@@ -138,7 +142,7 @@ pub enum Failure<R> {
 }
 
 impl<R> Failure<R> {
-    fn from_store(error: StoreError) -> Self {
+    pub(crate) fn from_store(error: StoreError) -> Self {
         match error {
             StoreError::Deadlock => Self::Deadlock,
             StoreError::Unavailable => Self::Unavailable,

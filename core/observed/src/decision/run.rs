@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use bronzeward_core::operation::OperationState;
 use bronzeward_core::time::DbTime;
-use bronzeward_words::OperationState;
+
 use bronzeward_words::id::{DecisionId, EpochId, OperationId, PrincipalId};
 use bronzeward_words::observed::{DecisionState, ExecutionStatus, Outcome, RunCheck, Statement};
 use bronzeward_words::rules::{Rule, Rules};

@@ -1,4 +1,5 @@
-//! The renderer port over Talos's own Go machinery, run as confined worker processes.
+//! The renderer port over Talos's own Go machinery and the normaliser port over go-jsonnet, run
+//! as confined worker processes.
 //!
 //! The Go side is in `worker/`; what is said between the two is `proto/renderer.proto`. The
 //! machinery is not linked into the server, since a panic of a Go runtime in there would
@@ -8,6 +9,7 @@
 mod client;
 mod confine;
 mod convert;
+mod normaliser;
 mod pool;
 mod process;
 mod settings;
@@ -21,7 +23,8 @@ use bronzeward_words::talos::Contract;
 
 pub use client::MachineryRenderer;
 pub use confine::Confined;
-pub use settings::{Confinement, Settings};
+pub use normaliser::MachineryNormaliser;
+pub use settings::{Confinement, NormaliserSettings, Settings};
 
 /// Generated from `proto/renderer.proto`.
 #[allow(rust_2018_idioms, clippy::all)]

@@ -184,34 +184,33 @@ impl Inner {
             }
             tracing::warn!("a renderer worker has no memory limit: /proc does not tell its memory");
         }
-        let request = wire::Request {
-            deadline_ms: millis(self.settings.deadline),
-            act: Some(wire::request::Act::Describe(wire::Describe {})),
-        };
-        let answer = worker
-            .exchange(
-                &request.encode_to_vec(),
-                self.settings.deadline,
-                self.settings.memory,
-            )
-            .await;
-        let described = match answer {
-            Ok(frame) => wire::Response::decode(frame.as_slice())
-                .ok()
-                .and_then(|response| response.outcome),
-            Err(_) => None,
-        };
-        match described {
-            Some(wire::response::Outcome::Description(description))
-                if description.protocol == PROTOCOL =>
-            {
-                Ok((worker, description))
-            }
-            _ => {
+        match describe(&mut worker, self.settings.deadline, self.settings.memory).await {
+            Some(description) => Ok((worker, description)),
+            None => {
                 worker.end().await;
                 Err(StartError::NotAWorker)
             }
         }
+    }
+}
+
+/// What a new worker says of itself. None where it is no worker of this protocol.
+pub(crate) async fn describe(
+    worker: &mut Worker,
+    deadline: Duration,
+    memory: u64,
+) -> Option<wire::Description> {
+    let request = wire::Request {
+        deadline_ms: millis(deadline),
+        act: Some(wire::request::Act::Describe(wire::Describe {})),
+    };
+    let frame = request.encode_to_vec();
+    let answer = worker.exchange(&frame, deadline, memory).await.ok()?;
+    match wire::Response::decode(answer.as_slice()).ok()?.outcome? {
+        wire::response::Outcome::Description(description) if description.protocol == PROTOCOL => {
+            Some(description)
+        }
+        _ => None,
     }
 }
 
@@ -220,7 +219,7 @@ pub(crate) fn millis(duration: Duration) -> u32 {
 }
 
 /// The message's own copies of texts; the frame is wiped when it is dropped.
-fn wipe(mut request: wire::Request) {
+pub(crate) fn wipe(mut request: wire::Request) {
     use wire::request::Act;
     use zeroize::Zeroize;
     match &mut request.act {
@@ -239,7 +238,8 @@ fn wipe(mut request: wire::Request) {
                 }
             }
         }
-        Some(Act::Describe(_)) | None => {}
+        Some(Act::Normalise(act)) => act.payload.zeroize(),
+        Some(Act::Describe(_) | Act::CheckNormaliser(_)) | None => {}
     }
 }
 

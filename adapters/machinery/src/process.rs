@@ -10,6 +10,7 @@ use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::fs::FileExt;
 use std::os::unix::net::UnixStream as StdUnixStream;
 use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::Stdio;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -33,11 +34,20 @@ use crate::settings::Settings;
 const SOCKET: i32 = 3;
 /// Descriptors a worker may have open, its own runtime's included.
 const DESCRIPTORS: u64 = 64;
-/// How often a busy worker's memory is looked at. It can take up some tens of
+/// How often a busy worker's memory or CPU time is looked at. It can take up some tens of
 /// megabytes more than its limit in between.
-const MEMORY_TICK: Duration = Duration::from_millis(10);
+const TICK: Duration = Duration::from_millis(10);
 /// The largest answer. The worker's own limits keep below it.
 const FRAME_BYTES: u32 = 128 << 20;
+
+/// The memory that a worker is started with, in bytes.
+#[derive(Clone, Copy)]
+pub(crate) struct Memory {
+    /// Go collects before it holds more.
+    pub(crate) heap: u64,
+    /// The kernel maps no more.
+    pub(crate) address_space: Option<u64>,
+}
 
 pub(crate) struct Worker {
     child: Child,
@@ -46,7 +56,7 @@ pub(crate) struct Worker {
     pid: u32,
     /// The record of its memory, opened before the worker hides itself at its first request:
     /// where /proc hides processes it could not be opened after that.
-    memory: Option<File>,
+    memory: Option<Arc<File>>,
 }
 
 impl Worker {
@@ -55,13 +65,27 @@ impl Worker {
         cage: &Arc<Cage>,
         printed: &Arc<Printed>,
     ) -> io::Result<Worker> {
+        // Go collects before it reaches the limit we kill at.
+        let memory = Memory {
+            heap: settings.memory / 4 * 3,
+            address_space: None,
+        };
+        Self::start_with(&settings.worker, memory, cage, printed)
+    }
+
+    pub(crate) fn start_with(
+        program: &Path,
+        memory: Memory,
+        cage: &Arc<Cage>,
+        printed: &Arc<Printed>,
+    ) -> io::Result<Worker> {
         let (ours, theirs) = StdUnixStream::pair()?;
         ours.set_nonblocking(true)?;
-        let mut child = command(settings, cage, theirs.into()).spawn()?;
+        let mut child = command(program, memory, cage, theirs.into()).spawn()?;
         let pid = child
             .id()
             .ok_or_else(|| io::Error::from(io::ErrorKind::NotFound))?;
-        let memory = File::open(format!("/proc/{pid}/status")).ok();
+        let memory = File::open(format!("/proc/{pid}/status")).ok().map(Arc::new);
         let stderr = child.stderr.take();
         let printed = Arc::clone(printed);
         Ok(Worker {
@@ -83,6 +107,16 @@ impl Worker {
         resident(self.memory.as_ref()?)
     }
 
+    /// None where the kernel does not tell the CPU time of the process.
+    #[allow(unsafe_code)]
+    pub(crate) fn cpu_clock(&self) -> Option<CpuClock> {
+        let mut clock = 0;
+        let pid = libc::pid_t::try_from(self.pid).ok()?;
+        // SAFETY: the call writes one number, which lives until it returns.
+        let failed = unsafe { libc::clock_getcpuclockid(pid, &raw mut clock) };
+        (failed == 0).then_some(CpuClock(clock))
+    }
+
     pub(crate) fn pid(&self) -> u32 {
         self.pid
     }
@@ -100,11 +134,25 @@ impl Worker {
         deadline: Duration,
         memory: u64,
     ) -> Result<Zeroizing<Vec<u8>>, Unavailable> {
+        let record = self.memory.clone();
+        let over = move || {
+            let bytes = resident(record.as_ref()?)?;
+            (bytes > memory).then_some(Unavailable::Memory)
+        };
+        self.exchange_unless(frame, deadline, over).await
+    }
+
+    /// The same with another limit than that of memory: `over` is asked at every tick.
+    pub(crate) async fn exchange_unless(
+        &mut self,
+        frame: &[u8],
+        deadline: Duration,
+        over: impl Fn() -> Option<Unavailable>,
+    ) -> Result<Zeroizing<Vec<u8>>, Unavailable> {
         let overrun = Instant::now() + deadline;
-        let record = self.memory.as_ref();
         let conversation = converse(&mut self.socket, frame);
         tokio::pin!(conversation);
-        let mut tick = interval(MEMORY_TICK);
+        let mut tick = interval(TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             // Biased: an answer that is there counts, however late it is looked at.
@@ -113,8 +161,8 @@ impl Worker {
                 answer = &mut conversation => return answer,
                 () = sleep_until(overrun) => return Err(Unavailable::Deadline),
                 _ = tick.tick() => {
-                    if record.and_then(resident).is_some_and(|bytes| bytes > memory) {
-                        return Err(Unavailable::Memory);
+                    if let Some(why) = over() {
+                        return Err(why);
                     }
                 }
             }
@@ -131,13 +179,34 @@ impl Worker {
     }
 }
 
+/// The CPU time of all threads of one process.
+#[derive(Clone, Copy)]
+pub(crate) struct CpuClock(libc::clockid_t);
+
+impl CpuClock {
+    /// None once the process is reaped.
+    #[allow(unsafe_code)]
+    pub(crate) fn read(self) -> Option<Duration> {
+        let mut time = libc::timespec {
+            tv_sec: 0,
+            tv_nsec: 0,
+        };
+        // SAFETY: the call writes one `timespec`, which lives until it returns.
+        if unsafe { libc::clock_gettime(self.0, &raw mut time) } != 0 {
+            return None;
+        }
+        let seconds = time.tv_sec.try_into().ok()?;
+        Some(Duration::new(seconds, time.tv_nsec.try_into().ok()?))
+    }
+}
+
 #[allow(unsafe_code)]
-fn command(settings: &Settings, cage: &Arc<Cage>, socket: OwnedFd) -> Command {
-    let mut command = std::process::Command::new(&settings.worker);
+fn command(program: &Path, memory: Memory, cage: &Arc<Cage>, socket: OwnedFd) -> Command {
+    let mut command = std::process::Command::new(program);
     command
         .env_clear()
-        // Go collects before it reaches the limit we kill at; a crash prints no stack.
-        .env("GOMEMLIMIT", (settings.memory / 4 * 3).to_string())
+        .env("GOMEMLIMIT", memory.heap.to_string())
+        // A crash prints no stack.
         .env("GOTRACEBACK", "none")
         .current_dir("/")
         .stdin(Stdio::null())
@@ -151,25 +220,26 @@ fn command(settings: &Settings, cage: &Arc<Cage>, socket: OwnedFd) -> Command {
     unsafe {
         command.pre_exec(move || {
             place_socket(&socket)?;
-            let none = Rlimit {
-                current: Some(0),
-                maximum: Some(0),
-            };
-            setrlimit(Resource::Core, none)?;
-            setrlimit(Resource::Fsize, none)?;
-            setrlimit(
-                Resource::Nofile,
-                Rlimit {
-                    current: Some(DESCRIPTORS),
-                    maximum: Some(DESCRIPTORS),
-                },
-            )?;
+            limit(Resource::Core, 0)?;
+            limit(Resource::Fsize, 0)?;
+            limit(Resource::Nofile, DESCRIPTORS)?;
+            if let Some(bytes) = memory.address_space {
+                limit(Resource::As, bytes)?;
+            }
             cage.enter()
         });
     }
     let mut command = Command::from(command);
     command.kill_on_drop(true);
     command
+}
+
+fn limit(resource: Resource, most: u64) -> io::Result<()> {
+    let limit = Rlimit {
+        current: Some(most),
+        maximum: Some(most),
+    };
+    Ok(setrlimit(resource, limit)?)
 }
 
 /// Puts the socket at its place and marks every other descriptor to be closed by exec:

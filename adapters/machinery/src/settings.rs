@@ -38,3 +38,26 @@ impl Settings {
         }
     }
 }
+
+/// The evaluator of normalisers: its program, and what one evaluation may use.
+#[derive(Clone, Debug)]
+pub struct NormaliserSettings {
+    /// A renderer worker of any Talos minor.
+    pub worker: PathBuf,
+    pub cpu_time: Duration,
+    pub wall_time: Duration,
+    /// Bytes. Go reserves three quarters of a GiB before it does anything.
+    pub address_space: u64,
+}
+
+impl NormaliserSettings {
+    /// The published limits: five seconds and 1 GiB.
+    pub fn new(worker: impl Into<PathBuf>) -> NormaliserSettings {
+        NormaliserSettings {
+            worker: worker.into(),
+            cpu_time: Duration::from_secs(5),
+            wall_time: Duration::from_secs(5),
+            address_space: 1 << 30,
+        }
+    }
+}

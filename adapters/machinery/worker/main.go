@@ -1,6 +1,6 @@
-// The renderer worker: Talos's own configuration machinery behind one inherited socket. The
-// server starts it confined, without arguments, environment or files (adapters/machinery).
-// What it reads in a request leaves it in the answer alone.
+// The renderer worker: Talos's own configuration machinery, and the evaluator of normalisers,
+// behind one inherited socket. The server starts it confined, without arguments, environment or
+// files (adapters/machinery). What it reads in a request leaves it in the answer alone.
 //
 // Build: CGO_ENABLED=0 go build -trimpath -o <out> .
 package main

@@ -49,6 +49,18 @@ impl<W> Pool<W> {
         }
     }
 
+    /// A pool of one slot, whose worker is started by who leases it first.
+    pub fn of_one_empty_slot() -> Self {
+        Self {
+            room: Arc::new(Room::new(Slots {
+                free: 1,
+                all: 1,
+                idle: Vec::new(),
+                stopped: false,
+            })),
+        }
+    }
+
     /// Waits for a free slot, no longer than `at_most`.
     #[cfg(not(loom))]
     pub async fn lease_within(&self, at_most: Duration) -> Result<Lease<W>, NoLease> {

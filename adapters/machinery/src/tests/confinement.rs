@@ -13,14 +13,14 @@ use crate::confine::Cage;
 use crate::process::{Printed, Worker};
 use crate::{Confinement, MachineryRenderer, Settings, StartError, wire};
 
-fn report(text: &str) -> BTreeMap<String, String> {
+pub(super) fn report(text: &str) -> BTreeMap<String, String> {
     text.lines()
         .filter_map(|line| line.split_once(' '))
         .map(|(name, verdict)| (name.to_owned(), verdict.to_owned()))
         .collect()
 }
 
-const FORBIDDEN: [&str; 14] = [
+pub(super) const FORBIDDEN: [&str; 14] = [
     "socket-inet",
     "socket-unix",
     "socketpair",
@@ -37,9 +37,8 @@ const FORBIDDEN: [&str; 14] = [
     "io-uring",
 ];
 
-#[tokio::test]
-async fn a_confined_worker_is_refused_everything_and_has_its_own_descriptors_only() {
-    let _beside = beside_others().await;
+/// The control: the probe's report without confinement, in which everything is allowed.
+pub(super) fn unconfined() -> BTreeMap<String, String> {
     let control = Command::new(testworker())
         .arg("probe")
         .output()
@@ -51,6 +50,13 @@ async fn a_confined_worker_is_refused_everything_and_has_its_own_descriptors_onl
             assert_eq!(control[name], "allowed", "{name} without confinement");
         }
     }
+    control
+}
+
+#[tokio::test]
+async fn a_confined_worker_is_refused_everything_and_has_its_own_descriptors_only() {
+    let _beside = beside_others().await;
+    unconfined();
     let renderer = started(faulty(1)).await;
     assert!(renderer.confined().wholly());
     let confined = renderer

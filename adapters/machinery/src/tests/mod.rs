@@ -5,6 +5,7 @@ mod confinement;
 mod faults;
 mod leaks;
 mod minors;
+mod normalising;
 mod rendering;
 mod trees;
 

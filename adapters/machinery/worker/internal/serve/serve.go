@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"bronzeward/renderer-worker/internal/limits"
+	"bronzeward/renderer-worker/internal/normalise"
 	"bronzeward/renderer-worker/internal/refusal"
 	"bronzeward/renderer-worker/internal/render"
 	"bronzeward/renderer-worker/internal/tree"
@@ -150,13 +151,11 @@ func write(socket io.Writer, response *wire.Response) error {
 	return err
 }
 
-// Machinery answers requests from the machinery.
+// Machinery answers requests from the machinery and from the evaluator of normalisers.
 func Machinery(request *wire.Request) (*wire.Response, error) {
 	switch act := request.GetAct().(type) {
 	case *wire.Request_Describe:
-		description, err := render.Describe()
-
-		return &wire.Response{Outcome: &wire.Response_Description{Description: description}}, err
+		return describe()
 	case *wire.Request_Parse:
 		return parse(act.Parse)
 	case *wire.Request_Encode:
@@ -177,9 +176,24 @@ func Machinery(request *wire.Request) (*wire.Response, error) {
 		verdict, err := render.Validate(act.Validate.GetConfig(), act.Validate.GetMode())
 
 		return &wire.Response{Outcome: &wire.Response_Verdict{Verdict: verdict}}, err
+	case *wire.Request_CheckNormaliser:
+		return checkNormaliser(act.CheckNormaliser), nil
+	case *wire.Request_Normalise:
+		return evaluate(act.Normalise), nil
 	}
 
 	return nil, refusal.New(wire.Class_CLASS_REQUEST)
+}
+
+func describe() (*wire.Response, error) {
+	description, err := render.Describe()
+	if err != nil {
+		return nil, err
+	}
+
+	description.EvaluatorStamp, err = normalise.Stamp()
+
+	return &wire.Response{Outcome: &wire.Response_Description{Description: description}}, err
 }
 
 func parse(act *wire.Parse) (*wire.Response, error) {

@@ -1,6 +1,6 @@
 // testworker is the renderer worker with faults that tests ask for by the first line
-// of a composition's base, `# fault: <name>`. It is a program of its own: the product
-// binary holds none of this.
+// of a composition's base, `# fault: <name>`; a normaliser can ask for the probe. It is
+// a program of its own: the product binary holds none of this.
 //
 //	testworker                 as a worker, on descriptor 3
 //	testworker probe           what an unconfined process may do, on standard output
@@ -41,6 +41,13 @@ func main() {
 }
 
 func handle(request *wire.Request) (*wire.Response, error) {
+	if request.GetNormalise().GetNormaliser() == "# fault: probe" {
+		report := probe()
+		probed := &wire.Normalised{Usable: true, Collections: []*wire.Collection{{Name: "probe", Json: &report}}}
+
+		return &wire.Response{Outcome: &wire.Response_Normalised{Normalised: probed}}, nil
+	}
+
 	base := request.GetCompose().GetBase()
 
 	name, asked := strings.CutPrefix(strings.SplitN(base, "\n", 2)[0], "# fault: ")

@@ -623,6 +623,8 @@ type Request struct {
 	//	*Request_Check
 	//	*Request_Compose
 	//	*Request_Validate
+	//	*Request_CheckNormaliser
+	//	*Request_Normalise
 	Act           isRequest_Act `protobuf_oneof:"act"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -735,6 +737,24 @@ func (x *Request) GetValidate() *Validate {
 	return nil
 }
 
+func (x *Request) GetCheckNormaliser() *CheckNormaliser {
+	if x != nil {
+		if x, ok := x.Act.(*Request_CheckNormaliser); ok {
+			return x.CheckNormaliser
+		}
+	}
+	return nil
+}
+
+func (x *Request) GetNormalise() *Normalise {
+	if x != nil {
+		if x, ok := x.Act.(*Request_Normalise); ok {
+			return x.Normalise
+		}
+	}
+	return nil
+}
+
 type isRequest_Act interface {
 	isRequest_Act()
 }
@@ -767,6 +787,14 @@ type Request_Validate struct {
 	Validate *Validate `protobuf:"bytes,8,opt,name=validate,proto3,oneof"`
 }
 
+type Request_CheckNormaliser struct {
+	CheckNormaliser *CheckNormaliser `protobuf:"bytes,9,opt,name=check_normaliser,json=checkNormaliser,proto3,oneof"`
+}
+
+type Request_Normalise struct {
+	Normalise *Normalise `protobuf:"bytes,10,opt,name=normalise,proto3,oneof"`
+}
+
 func (*Request_Describe) isRequest_Act() {}
 
 func (*Request_Parse) isRequest_Act() {}
@@ -781,6 +809,10 @@ func (*Request_Compose) isRequest_Act() {}
 
 func (*Request_Validate) isRequest_Act() {}
 
+func (*Request_CheckNormaliser) isRequest_Act() {}
+
+func (*Request_Normalise) isRequest_Act() {}
+
 type Response struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Outcome:
@@ -792,6 +824,8 @@ type Response struct {
 	//	*Response_SecretFields
 	//	*Response_Accepted
 	//	*Response_Verdict
+	//	*Response_Flaws
+	//	*Response_Normalised
 	Outcome       isResponse_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -897,6 +931,24 @@ func (x *Response) GetVerdict() *Verdict {
 	return nil
 }
 
+func (x *Response) GetFlaws() *Flaws {
+	if x != nil {
+		if x, ok := x.Outcome.(*Response_Flaws); ok {
+			return x.Flaws
+		}
+	}
+	return nil
+}
+
+func (x *Response) GetNormalised() *Normalised {
+	if x != nil {
+		if x, ok := x.Outcome.(*Response_Normalised); ok {
+			return x.Normalised
+		}
+	}
+	return nil
+}
+
 type isResponse_Outcome interface {
 	isResponse_Outcome()
 }
@@ -929,6 +981,14 @@ type Response_Verdict struct {
 	Verdict *Verdict `protobuf:"bytes,7,opt,name=verdict,proto3,oneof"`
 }
 
+type Response_Flaws struct {
+	Flaws *Flaws `protobuf:"bytes,8,opt,name=flaws,proto3,oneof"`
+}
+
+type Response_Normalised struct {
+	Normalised *Normalised `protobuf:"bytes,9,opt,name=normalised,proto3,oneof"`
+}
+
 func (*Response_Refusal) isResponse_Outcome() {}
 
 func (*Response_Description) isResponse_Outcome() {}
@@ -942,6 +1002,10 @@ func (*Response_SecretFields) isResponse_Outcome() {}
 func (*Response_Accepted) isResponse_Outcome() {}
 
 func (*Response_Verdict) isResponse_Outcome() {}
+
+func (*Response_Flaws) isResponse_Outcome() {}
+
+func (*Response_Normalised) isResponse_Outcome() {}
 
 type Accepted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1032,8 +1096,10 @@ type Description struct {
 	KubernetesFrom  string  `protobuf:"bytes,7,opt,name=kubernetes_from,json=kubernetesFrom,proto3" json:"kubernetes_from,omitempty"`
 	KubernetesBelow string  `protobuf:"bytes,8,opt,name=kubernetes_below,json=kubernetesBelow,proto3" json:"kubernetes_below,omitempty"`
 	Limits          *Limits `protobuf:"bytes,9,opt,name=limits,proto3" json:"limits,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// Which evaluator of normalisers this build has; empty in one that has none.
+	EvaluatorStamp string `protobuf:"bytes,10,opt,name=evaluator_stamp,json=evaluatorStamp,proto3" json:"evaluator_stamp,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Description) Reset() {
@@ -1127,6 +1193,13 @@ func (x *Description) GetLimits() *Limits {
 		return x.Limits
 	}
 	return nil
+}
+
+func (x *Description) GetEvaluatorStamp() string {
+	if x != nil {
+		return x.EvaluatorStamp
+	}
+	return ""
 }
 
 type Limits struct {
@@ -2041,6 +2114,286 @@ func (x *Verdict) GetComplete() bool {
 	return false
 }
 
+type CheckNormaliser struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Normaliser    string                 `protobuf:"bytes,1,opt,name=normaliser,proto3" json:"normaliser,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckNormaliser) Reset() {
+	*x = CheckNormaliser{}
+	mi := &file_renderer_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckNormaliser) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckNormaliser) ProtoMessage() {}
+
+func (x *CheckNormaliser) ProtoReflect() protoreflect.Message {
+	mi := &file_renderer_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckNormaliser.ProtoReflect.Descriptor instead.
+func (*CheckNormaliser) Descriptor() ([]byte, []int) {
+	return file_renderer_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *CheckNormaliser) GetNormaliser() string {
+	if x != nil {
+		return x.Normaliser
+	}
+	return ""
+}
+
+// Lines count from 1. A text that does not parse has no imports to name.
+type Flaws struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	SyntaxLine    *uint32                `protobuf:"varint,1,opt,name=syntax_line,json=syntaxLine,proto3,oneof" json:"syntax_line,omitempty"`
+	ImportLines   []uint32               `protobuf:"varint,2,rep,packed,name=import_lines,json=importLines,proto3" json:"import_lines,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Flaws) Reset() {
+	*x = Flaws{}
+	mi := &file_renderer_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Flaws) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Flaws) ProtoMessage() {}
+
+func (x *Flaws) ProtoReflect() protoreflect.Message {
+	mi := &file_renderer_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Flaws.ProtoReflect.Descriptor instead.
+func (*Flaws) Descriptor() ([]byte, []int) {
+	return file_renderer_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *Flaws) GetSyntaxLine() uint32 {
+	if x != nil && x.SyntaxLine != nil {
+		return *x.SyntaxLine
+	}
+	return 0
+}
+
+func (x *Flaws) GetImportLines() []uint32 {
+	if x != nil {
+		return x.ImportLines
+	}
+	return nil
+}
+
+// All but the normaliser are JSON.
+type Normalise struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Normaliser    string                 `protobuf:"bytes,1,opt,name=normaliser,proto3" json:"normaliser,omitempty"`
+	Payload       string                 `protobuf:"bytes,2,opt,name=payload,proto3" json:"payload,omitempty"`
+	Params        string                 `protobuf:"bytes,3,opt,name=params,proto3" json:"params,omitempty"`
+	Lookups       string                 `protobuf:"bytes,4,opt,name=lookups,proto3" json:"lookups,omitempty"`
+	Context       string                 `protobuf:"bytes,5,opt,name=context,proto3" json:"context,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Normalise) Reset() {
+	*x = Normalise{}
+	mi := &file_renderer_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Normalise) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Normalise) ProtoMessage() {}
+
+func (x *Normalise) ProtoReflect() protoreflect.Message {
+	mi := &file_renderer_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Normalise.ProtoReflect.Descriptor instead.
+func (*Normalise) Descriptor() ([]byte, []int) {
+	return file_renderer_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *Normalise) GetNormaliser() string {
+	if x != nil {
+		return x.Normaliser
+	}
+	return ""
+}
+
+func (x *Normalise) GetPayload() string {
+	if x != nil {
+		return x.Payload
+	}
+	return ""
+}
+
+func (x *Normalise) GetParams() string {
+	if x != nil {
+		return x.Params
+	}
+	return ""
+}
+
+func (x *Normalise) GetLookups() string {
+	if x != nil {
+		return x.Lookups
+	}
+	return ""
+}
+
+func (x *Normalise) GetContext() string {
+	if x != nil {
+		return x.Context
+	}
+	return ""
+}
+
+type Normalised struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// False where the result is no object or is too large.
+	Usable        bool          `protobuf:"varint,1,opt,name=usable,proto3" json:"usable,omitempty"`
+	Collections   []*Collection `protobuf:"bytes,2,rep,name=collections,proto3" json:"collections,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Normalised) Reset() {
+	*x = Normalised{}
+	mi := &file_renderer_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Normalised) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Normalised) ProtoMessage() {}
+
+func (x *Normalised) ProtoReflect() protoreflect.Message {
+	mi := &file_renderer_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Normalised.ProtoReflect.Descriptor instead.
+func (*Normalised) Descriptor() ([]byte, []int) {
+	return file_renderer_proto_rawDescGZIP(), []int{22}
+}
+
+func (x *Normalised) GetUsable() bool {
+	if x != nil {
+		return x.Usable
+	}
+	return false
+}
+
+func (x *Normalised) GetCollections() []*Collection {
+	if x != nil {
+		return x.Collections
+	}
+	return nil
+}
+
+type Collection struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Absent where its evaluation failed.
+	Json          *string `protobuf:"bytes,2,opt,name=json,proto3,oneof" json:"json,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Collection) Reset() {
+	*x = Collection{}
+	mi := &file_renderer_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Collection) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Collection) ProtoMessage() {}
+
+func (x *Collection) ProtoReflect() protoreflect.Message {
+	mi := &file_renderer_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Collection.ProtoReflect.Descriptor instead.
+func (*Collection) Descriptor() ([]byte, []int) {
+	return file_renderer_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *Collection) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Collection) GetJson() string {
+	if x != nil && x.Json != nil {
+		return *x.Json
+	}
+	return ""
+}
+
 type Refusal struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Class Class                  `protobuf:"varint,1,opt,name=class,proto3,enum=bronzeward.renderer.v1.Class" json:"class,omitempty"`
@@ -2063,7 +2416,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_renderer_proto_msgTypes[19]
+	mi := &file_renderer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2075,7 +2428,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[19]
+	mi := &file_renderer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2088,7 +2441,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{19}
+	return file_renderer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Refusal) GetClass() Class {
@@ -2144,7 +2497,7 @@ var File_renderer_proto protoreflect.FileDescriptor
 
 const file_renderer_proto_rawDesc = "" +
 	"\n" +
-	"\x0erenderer.proto\x12\x16bronzeward.renderer.v1\"\xf0\x03\n" +
+	"\x0erenderer.proto\x12\x16bronzeward.renderer.v1\"\x89\x05\n" +
 	"\aRequest\x12\x1f\n" +
 	"\vdeadline_ms\x18\x01 \x01(\rR\n" +
 	"deadlineMs\x12>\n" +
@@ -2154,8 +2507,11 @@ const file_renderer_proto_rawDesc = "" +
 	"\x12list_secret_fields\x18\x05 \x01(\v2(.bronzeward.renderer.v1.ListSecretFieldsH\x00R\x10listSecretFields\x125\n" +
 	"\x05check\x18\x06 \x01(\v2\x1d.bronzeward.renderer.v1.CheckH\x00R\x05check\x12;\n" +
 	"\acompose\x18\a \x01(\v2\x1f.bronzeward.renderer.v1.ComposeH\x00R\acompose\x12>\n" +
-	"\bvalidate\x18\b \x01(\v2 .bronzeward.renderer.v1.ValidateH\x00R\bvalidateB\x05\n" +
-	"\x03act\"\xaf\x03\n" +
+	"\bvalidate\x18\b \x01(\v2 .bronzeward.renderer.v1.ValidateH\x00R\bvalidate\x12T\n" +
+	"\x10check_normaliser\x18\t \x01(\v2'.bronzeward.renderer.v1.CheckNormaliserH\x00R\x0fcheckNormaliser\x12A\n" +
+	"\tnormalise\x18\n" +
+	" \x01(\v2!.bronzeward.renderer.v1.NormaliseH\x00R\tnormaliseB\x05\n" +
+	"\x03act\"\xac\x04\n" +
 	"\bResponse\x12;\n" +
 	"\arefusal\x18\x01 \x01(\v2\x1f.bronzeward.renderer.v1.RefusalH\x00R\arefusal\x12G\n" +
 	"\vdescription\x18\x02 \x01(\v2#.bronzeward.renderer.v1.DescriptionH\x00R\vdescription\x122\n" +
@@ -2163,12 +2519,16 @@ const file_renderer_proto_rawDesc = "" +
 	"\x04text\x18\x04 \x01(\tH\x00R\x04text\x12K\n" +
 	"\rsecret_fields\x18\x05 \x01(\v2$.bronzeward.renderer.v1.SecretFieldsH\x00R\fsecretFields\x12>\n" +
 	"\baccepted\x18\x06 \x01(\v2 .bronzeward.renderer.v1.AcceptedH\x00R\baccepted\x12;\n" +
-	"\averdict\x18\a \x01(\v2\x1f.bronzeward.renderer.v1.VerdictH\x00R\averdictB\t\n" +
+	"\averdict\x18\a \x01(\v2\x1f.bronzeward.renderer.v1.VerdictH\x00R\averdict\x125\n" +
+	"\x05flaws\x18\b \x01(\v2\x1d.bronzeward.renderer.v1.FlawsH\x00R\x05flaws\x12D\n" +
+	"\n" +
+	"normalised\x18\t \x01(\v2\".bronzeward.renderer.v1.NormalisedH\x00R\n" +
+	"normalisedB\t\n" +
 	"\aoutcome\"\n" +
 	"\n" +
 	"\bAccepted\"\n" +
 	"\n" +
-	"\bDescribe\"\x8b\x03\n" +
+	"\bDescribe\"\xb4\x03\n" +
 	"\vDescription\x12\x1a\n" +
 	"\bprotocol\x18\x01 \x01(\rR\bprotocol\x12+\n" +
 	"\x11machinery_version\x18\x02 \x01(\tR\x10machineryVersion\x12-\n" +
@@ -2178,7 +2538,9 @@ const file_renderer_proto_rawDesc = "" +
 	"\x12kubernetes_default\x18\x06 \x01(\tR\x11kubernetesDefault\x12'\n" +
 	"\x0fkubernetes_from\x18\a \x01(\tR\x0ekubernetesFrom\x12)\n" +
 	"\x10kubernetes_below\x18\b \x01(\tR\x0fkubernetesBelow\x126\n" +
-	"\x06limits\x18\t \x01(\v2\x1e.bronzeward.renderer.v1.LimitsR\x06limits\"\xbd\x01\n" +
+	"\x06limits\x18\t \x01(\v2\x1e.bronzeward.renderer.v1.LimitsR\x06limits\x12'\n" +
+	"\x0fevaluator_stamp\x18\n" +
+	" \x01(\tR\x0eevaluatorStamp\"\xbd\x01\n" +
 	"\x06Limits\x12\x1f\n" +
 	"\vinput_bytes\x18\x01 \x01(\x04R\n" +
 	"inputBytes\x12!\n" +
@@ -2243,7 +2605,33 @@ const file_renderer_proto_rawDesc = "" +
 	"\n" +
 	"kubernetes\x18\a \x01(\x0e2'.bronzeward.renderer.v1.KubernetesCheckR\n" +
 	"kubernetes\x12\x1a\n" +
-	"\bcomplete\x18\b \x01(\bR\bcomplete\"\x90\x02\n" +
+	"\bcomplete\x18\b \x01(\bR\bcomplete\"1\n" +
+	"\x0fCheckNormaliser\x12\x1e\n" +
+	"\n" +
+	"normaliser\x18\x01 \x01(\tR\n" +
+	"normaliser\"`\n" +
+	"\x05Flaws\x12$\n" +
+	"\vsyntax_line\x18\x01 \x01(\rH\x00R\n" +
+	"syntaxLine\x88\x01\x01\x12!\n" +
+	"\fimport_lines\x18\x02 \x03(\rR\vimportLinesB\x0e\n" +
+	"\f_syntax_line\"\x91\x01\n" +
+	"\tNormalise\x12\x1e\n" +
+	"\n" +
+	"normaliser\x18\x01 \x01(\tR\n" +
+	"normaliser\x12\x18\n" +
+	"\apayload\x18\x02 \x01(\tR\apayload\x12\x16\n" +
+	"\x06params\x18\x03 \x01(\tR\x06params\x12\x18\n" +
+	"\alookups\x18\x04 \x01(\tR\alookups\x12\x18\n" +
+	"\acontext\x18\x05 \x01(\tR\acontext\"j\n" +
+	"\n" +
+	"Normalised\x12\x16\n" +
+	"\x06usable\x18\x01 \x01(\bR\x06usable\x12D\n" +
+	"\vcollections\x18\x02 \x03(\v2\".bronzeward.renderer.v1.CollectionR\vcollections\"B\n" +
+	"\n" +
+	"Collection\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x17\n" +
+	"\x04json\x18\x02 \x01(\tH\x00R\x04json\x88\x01\x01B\a\n" +
+	"\x05_json\"\x90\x02\n" +
 	"\aRefusal\x123\n" +
 	"\x05class\x18\x01 \x01(\x0e2\x1d.bronzeward.renderer.v1.ClassR\x05class\x12\x1f\n" +
 	"\bdocument\x18\x02 \x01(\rH\x00R\bdocument\x88\x01\x01\x12\x12\n" +
@@ -2349,7 +2737,7 @@ func file_renderer_proto_rawDescGZIP() []byte {
 }
 
 var file_renderer_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_renderer_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_renderer_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_renderer_proto_goTypes = []any{
 	(Format)(0),              // 0: bronzeward.renderer.v1.Format
 	(Kind)(0),                // 1: bronzeward.renderer.v1.Kind
@@ -2379,7 +2767,12 @@ var file_renderer_proto_goTypes = []any{
 	(*Compose)(nil),          // 25: bronzeward.renderer.v1.Compose
 	(*Validate)(nil),         // 26: bronzeward.renderer.v1.Validate
 	(*Verdict)(nil),          // 27: bronzeward.renderer.v1.Verdict
-	(*Refusal)(nil),          // 28: bronzeward.renderer.v1.Refusal
+	(*CheckNormaliser)(nil),  // 28: bronzeward.renderer.v1.CheckNormaliser
+	(*Flaws)(nil),            // 29: bronzeward.renderer.v1.Flaws
+	(*Normalise)(nil),        // 30: bronzeward.renderer.v1.Normalise
+	(*Normalised)(nil),       // 31: bronzeward.renderer.v1.Normalised
+	(*Collection)(nil),       // 32: bronzeward.renderer.v1.Collection
+	(*Refusal)(nil),          // 33: bronzeward.renderer.v1.Refusal
 }
 var file_renderer_proto_depIdxs = []int32{
 	12, // 0: bronzeward.renderer.v1.Request.describe:type_name -> bronzeward.renderer.v1.Describe
@@ -2389,35 +2782,40 @@ var file_renderer_proto_depIdxs = []int32{
 	24, // 4: bronzeward.renderer.v1.Request.check:type_name -> bronzeward.renderer.v1.Check
 	25, // 5: bronzeward.renderer.v1.Request.compose:type_name -> bronzeward.renderer.v1.Compose
 	26, // 6: bronzeward.renderer.v1.Request.validate:type_name -> bronzeward.renderer.v1.Validate
-	28, // 7: bronzeward.renderer.v1.Response.refusal:type_name -> bronzeward.renderer.v1.Refusal
-	13, // 8: bronzeward.renderer.v1.Response.description:type_name -> bronzeward.renderer.v1.Description
-	17, // 9: bronzeward.renderer.v1.Response.tree:type_name -> bronzeward.renderer.v1.Tree
-	21, // 10: bronzeward.renderer.v1.Response.secret_fields:type_name -> bronzeward.renderer.v1.SecretFields
-	11, // 11: bronzeward.renderer.v1.Response.accepted:type_name -> bronzeward.renderer.v1.Accepted
-	27, // 12: bronzeward.renderer.v1.Response.verdict:type_name -> bronzeward.renderer.v1.Verdict
-	14, // 13: bronzeward.renderer.v1.Description.limits:type_name -> bronzeward.renderer.v1.Limits
-	0,  // 14: bronzeward.renderer.v1.Parse.format:type_name -> bronzeward.renderer.v1.Format
-	0,  // 15: bronzeward.renderer.v1.Encode.format:type_name -> bronzeward.renderer.v1.Format
-	17, // 16: bronzeward.renderer.v1.Encode.tree:type_name -> bronzeward.renderer.v1.Tree
-	18, // 17: bronzeward.renderer.v1.Tree.documents:type_name -> bronzeward.renderer.v1.Document
-	19, // 18: bronzeward.renderer.v1.Document.nodes:type_name -> bronzeward.renderer.v1.Node
-	1,  // 19: bronzeward.renderer.v1.Node.kind:type_name -> bronzeward.renderer.v1.Kind
-	2,  // 20: bronzeward.renderer.v1.Node.style:type_name -> bronzeward.renderer.v1.Style
-	3,  // 21: bronzeward.renderer.v1.ListSecretFields.source:type_name -> bronzeward.renderer.v1.Source
-	22, // 22: bronzeward.renderer.v1.SecretFields.fields:type_name -> bronzeward.renderer.v1.SecretField
-	23, // 23: bronzeward.renderer.v1.SecretField.steps:type_name -> bronzeward.renderer.v1.Step
-	4,  // 24: bronzeward.renderer.v1.SecretField.placement:type_name -> bronzeward.renderer.v1.Placement
-	3,  // 25: bronzeward.renderer.v1.Check.source:type_name -> bronzeward.renderer.v1.Source
-	5,  // 26: bronzeward.renderer.v1.Validate.mode:type_name -> bronzeward.renderer.v1.Mode
-	6,  // 27: bronzeward.renderer.v1.Verdict.machine_type:type_name -> bronzeward.renderer.v1.MachineType
-	7,  // 28: bronzeward.renderer.v1.Verdict.kubernetes:type_name -> bronzeward.renderer.v1.KubernetesCheck
-	8,  // 29: bronzeward.renderer.v1.Refusal.class:type_name -> bronzeward.renderer.v1.Class
-	23, // 30: bronzeward.renderer.v1.Refusal.steps:type_name -> bronzeward.renderer.v1.Step
-	31, // [31:31] is the sub-list for method output_type
-	31, // [31:31] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	28, // 7: bronzeward.renderer.v1.Request.check_normaliser:type_name -> bronzeward.renderer.v1.CheckNormaliser
+	30, // 8: bronzeward.renderer.v1.Request.normalise:type_name -> bronzeward.renderer.v1.Normalise
+	33, // 9: bronzeward.renderer.v1.Response.refusal:type_name -> bronzeward.renderer.v1.Refusal
+	13, // 10: bronzeward.renderer.v1.Response.description:type_name -> bronzeward.renderer.v1.Description
+	17, // 11: bronzeward.renderer.v1.Response.tree:type_name -> bronzeward.renderer.v1.Tree
+	21, // 12: bronzeward.renderer.v1.Response.secret_fields:type_name -> bronzeward.renderer.v1.SecretFields
+	11, // 13: bronzeward.renderer.v1.Response.accepted:type_name -> bronzeward.renderer.v1.Accepted
+	27, // 14: bronzeward.renderer.v1.Response.verdict:type_name -> bronzeward.renderer.v1.Verdict
+	29, // 15: bronzeward.renderer.v1.Response.flaws:type_name -> bronzeward.renderer.v1.Flaws
+	31, // 16: bronzeward.renderer.v1.Response.normalised:type_name -> bronzeward.renderer.v1.Normalised
+	14, // 17: bronzeward.renderer.v1.Description.limits:type_name -> bronzeward.renderer.v1.Limits
+	0,  // 18: bronzeward.renderer.v1.Parse.format:type_name -> bronzeward.renderer.v1.Format
+	0,  // 19: bronzeward.renderer.v1.Encode.format:type_name -> bronzeward.renderer.v1.Format
+	17, // 20: bronzeward.renderer.v1.Encode.tree:type_name -> bronzeward.renderer.v1.Tree
+	18, // 21: bronzeward.renderer.v1.Tree.documents:type_name -> bronzeward.renderer.v1.Document
+	19, // 22: bronzeward.renderer.v1.Document.nodes:type_name -> bronzeward.renderer.v1.Node
+	1,  // 23: bronzeward.renderer.v1.Node.kind:type_name -> bronzeward.renderer.v1.Kind
+	2,  // 24: bronzeward.renderer.v1.Node.style:type_name -> bronzeward.renderer.v1.Style
+	3,  // 25: bronzeward.renderer.v1.ListSecretFields.source:type_name -> bronzeward.renderer.v1.Source
+	22, // 26: bronzeward.renderer.v1.SecretFields.fields:type_name -> bronzeward.renderer.v1.SecretField
+	23, // 27: bronzeward.renderer.v1.SecretField.steps:type_name -> bronzeward.renderer.v1.Step
+	4,  // 28: bronzeward.renderer.v1.SecretField.placement:type_name -> bronzeward.renderer.v1.Placement
+	3,  // 29: bronzeward.renderer.v1.Check.source:type_name -> bronzeward.renderer.v1.Source
+	5,  // 30: bronzeward.renderer.v1.Validate.mode:type_name -> bronzeward.renderer.v1.Mode
+	6,  // 31: bronzeward.renderer.v1.Verdict.machine_type:type_name -> bronzeward.renderer.v1.MachineType
+	7,  // 32: bronzeward.renderer.v1.Verdict.kubernetes:type_name -> bronzeward.renderer.v1.KubernetesCheck
+	32, // 33: bronzeward.renderer.v1.Normalised.collections:type_name -> bronzeward.renderer.v1.Collection
+	8,  // 34: bronzeward.renderer.v1.Refusal.class:type_name -> bronzeward.renderer.v1.Class
+	23, // 35: bronzeward.renderer.v1.Refusal.steps:type_name -> bronzeward.renderer.v1.Step
+	36, // [36:36] is the sub-list for method output_type
+	36, // [36:36] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_renderer_proto_init() }
@@ -2433,6 +2831,8 @@ func file_renderer_proto_init() {
 		(*Request_Check)(nil),
 		(*Request_Compose)(nil),
 		(*Request_Validate)(nil),
+		(*Request_CheckNormaliser)(nil),
+		(*Request_Normalise)(nil),
 	}
 	file_renderer_proto_msgTypes[1].OneofWrappers = []any{
 		(*Response_Refusal)(nil),
@@ -2442,19 +2842,23 @@ func file_renderer_proto_init() {
 		(*Response_SecretFields)(nil),
 		(*Response_Accepted)(nil),
 		(*Response_Verdict)(nil),
+		(*Response_Flaws)(nil),
+		(*Response_Normalised)(nil),
 	}
 	file_renderer_proto_msgTypes[14].OneofWrappers = []any{
 		(*Step_Key)(nil),
 		(*Step_Index)(nil),
 	}
-	file_renderer_proto_msgTypes[19].OneofWrappers = []any{}
+	file_renderer_proto_msgTypes[20].OneofWrappers = []any{}
+	file_renderer_proto_msgTypes[23].OneofWrappers = []any{}
+	file_renderer_proto_msgTypes[24].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_renderer_proto_rawDesc), len(file_renderer_proto_rawDesc)),
 			NumEnums:      9,
-			NumMessages:   20,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -21,6 +21,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use crate::check_token;
 use crate::config::Config;
 use crate::doctor::{CheckConfig, Doctor};
+use crate::observed::DecisionsCommand;
 use crate::orphans;
 use crate::parts::SystemEntropy;
 use crate::reload::Reload;
@@ -94,6 +95,11 @@ pub enum Command {
     Token {
         #[command(subcommand)]
         command: TokenCommand,
+    },
+    /// Decisions about observed state, with access to the database.
+    Decisions {
+        #[command(subcommand)]
+        command: DecisionsCommand,
     },
     /// Carry out approved decisions, or read the world for their end, until a SIGTERM or SIGINT.
     Runner {
@@ -184,6 +190,7 @@ async fn run<R: Rules, D: Renderer + 'static>(
             }
         }
         Command::Token { command } => tokens::run(command, rules).await,
+        Command::Decisions { command } => command.run(rules).await,
         Command::Runner { config } => {
             bronzeward_runner::run(&config).await?;
             Ok(Vec::new())

@@ -16,6 +16,7 @@ mod log;
 mod metrics;
 mod monitoring;
 mod notify;
+mod observed;
 mod orphans;
 mod paced;
 mod pages;

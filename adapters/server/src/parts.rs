@@ -10,7 +10,7 @@ use bronzeward_engine::ports::{
     Wake,
 };
 use bronzeward_engine::world::{Permit, World};
-use bronzeward_machinery::MachineryRenderer;
+use bronzeward_machinery::{MachineryNormaliser, MachineryRenderer};
 use bronzeward_wake::Bell;
 use bronzeward_words::rules::{Enforced, Rules};
 use tracing::Instrument as _;
@@ -38,6 +38,7 @@ impl<R: Rules, D: Renderer + 'static> World for Real<R, D> {
     type Reader = bronzeward_talos::ReadOnlyTalos;
     type Writer = bronzeward_talos::MutatingTalos<Permit>;
     type Renderer = D;
+    type Normaliser = MachineryNormaliser;
 }
 
 /// The operating system's random source.
@@ -141,6 +142,20 @@ impl AlertSink for LoggedAlerts {
                 "a machine holds a configuration that Applied does not describe"
             ),
             Alert::Dependency(alert) => crate::dependency::line(&alert),
+            Alert::DecisionWaits(decision) => tracing::warn!(
+                event = "decision-waits",
+                %decision,
+                "a difference with an outside system waits for an approver"
+            ),
+            Alert::RunOverdue(run) => tracing::warn!(
+                event = "run-overdue",
+                %run,
+                "no verification has shown the end of a run within its timeout"
+            ),
+            Alert::DecisionsFull => tracing::warn!(
+                event = "decisions-full",
+                "differences get no decision until `bronzeward decisions archive` makes room"
+            ),
         }
     }
 }

@@ -189,6 +189,10 @@ async fn start<R: Rules, D: Renderer + 'static>(
     if let Some(settings) = watching {
         crate::dependency::run(config, &db, settings, shutdown)?;
     }
+    let observed = crate::observed::observed(config, &db, ingestion.as_ref(), &notifier);
+    let (observed, stop) = (Arc::new(observed), shutdown.clone());
+    let observer = Arc::clone(&observed);
+    tokio::spawn(async move { observer.run(stop.wait()).await });
     let recoverer = crate::execution::recoverer(config, &db, renderer.as_ref())?;
     let started = db.clone();
     let unready = crate::readiness::unready(pool, shutdown.clone(), move || started.start_mode());
@@ -209,6 +213,8 @@ async fn start<R: Rules, D: Renderer + 'static>(
         ingester,
         previewer: worker.map(Previewer::new),
         renderer,
+        observed,
+        readers: Default::default(),
         notifier,
         cursor_key: CursorKey::new(cursor_key),
         controller_lease: config

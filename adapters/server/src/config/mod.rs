@@ -6,6 +6,7 @@
 mod auth;
 mod database;
 mod examine;
+mod observed;
 mod operations;
 mod paths;
 pub mod provider;
@@ -21,6 +22,7 @@ use serde::Deserialize;
 
 pub use auth::{Auth, DeniedSubject, Oidc, Roles};
 pub use database::Database;
+pub use observed::Observed;
 pub use operations::{Log, LogFormat, Operations};
 pub use provider::Provider;
 pub use renderer::{Confinement, Renderer};
@@ -73,6 +75,8 @@ pub struct Config {
     pub provider: Option<Provider>,
     pub ingestion: Option<Ingestion>,
     pub execution: Option<Execution>,
+    #[serde(default)]
+    pub observed: Observed,
     #[serde(default)]
     pub operations: Operations,
     #[serde(default)]
@@ -203,6 +207,7 @@ impl Config {
         self.database.check(faults);
         self.auth.check(faults);
         self.check_sign_in(faults);
+        self.observed.check(faults);
         self.operations.check(faults);
         if let Some(provider) = &self.provider {
             provider.check(faults);

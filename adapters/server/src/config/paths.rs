@@ -54,6 +54,8 @@ fn paths(config: &mut Config) -> Vec<(&'static str, &mut PathBuf)> {
         let programs = renderer.programs.values_mut();
         paths.extend(programs.map(|file| ("renderer.programs", file)));
     }
+    let evaluator = config.observed.worker.as_mut();
+    paths.extend(evaluator.map(|file| ("observed.worker", file)));
     let secret = config
         .web
         .as_mut()

@@ -17,7 +17,9 @@ use super::{Observed, Transactions};
 use crate::ingestion::unless;
 use crate::ports::normaliser::{Evaluation, Normaliser, NormaliserError};
 use crate::ports::provider::{Ciphertext, Failure, IngestionSecrets};
-use crate::ports::store::{BodyOf, Find, InputKey, KeptInputs, Read, Snapshot, Store, StoreError};
+use crate::ports::store::{
+    BodyOf, Find, InputKey, KeptInputs, Read, Snapshot, Store, StoreError, TheObserved,
+};
 use crate::ports::{AlertSink, Notifier, Wake};
 use crate::world::World;
 
@@ -36,9 +38,14 @@ impl<W: World> Observed<W> {
     /// Works until `shutdown` ends. What is under way then stays pending.
     pub async fn run(&self, shutdown: impl Future<Output = ()> + Send) {
         let work = async {
+            let mut defined = false;
             loop {
-                let recorded = self.normalise_next().await;
-                self.decide().await;
+                // An installation without modules starts no evaluator.
+                defined = defined || self.has_modules().await == Ok(true);
+                let recorded = defined && self.normalise_next().await;
+                if defined {
+                    self.decide().await;
+                }
                 if !recorded {
                     let interval = self.settings.interval;
                     self.notifier.wait(Wake::Observed, interval).await;
@@ -46,6 +53,13 @@ impl<W: World> Observed<W> {
             }
         };
         unless(work, shutdown).await;
+    }
+
+    async fn has_modules(&self) -> Result<bool, StoreError> {
+        let mut rows = self.db.store().snapshot().await?;
+        let state = rows.read(TheObserved).await;
+        rows.close().await;
+        Ok(state?.is_some_and(|state| state.modules.is_some()))
     }
 
     pub async fn decide(&self) {

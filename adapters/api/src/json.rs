@@ -63,7 +63,12 @@ impl Json {
     /// Reads bytes, refusing an empty or oversized body, malformed JSON, repeated
     /// members at every level, NUL and lone surrogates.
     pub fn read(bytes: &[u8]) -> Result<Self, BodyError> {
-        if bytes.len() > MAX_BODY_BYTES {
+        Self::read_within(bytes, MAX_BODY_BYTES)
+    }
+
+    /// The same for a route with a bound of its own.
+    pub fn read_within(bytes: &[u8], most: usize) -> Result<Self, BodyError> {
+        if bytes.len() > most {
             return Err(BodyError::new("", "body-too-large"));
         }
         if bytes.iter().all(u8::is_ascii_whitespace) {

@@ -7,11 +7,13 @@ pub mod bodies;
 mod json;
 pub mod openapi;
 pub mod routes;
+mod sent_input;
 mod tree;
 mod value;
 mod yaml;
 
 pub use json::{BodyError, Checked, Json, MAX_BODY_BYTES, parse_body};
+pub use sent_input::SentInput;
 pub use value::{InputText, Text, TextForm, Timestamp, Whole, form};
 
 /// The API's revision within v1, raised once for each release that adds to it.

@@ -280,6 +280,12 @@ fn responses(route: &Route, schemas: &mut Schemas) -> Value {
         let target = format!("#/components/responses/{name}");
         responses.insert(status.to_string(), json!({ "$ref": target }));
     }
+    if route.id == routes::PostObservationInput::ID {
+        let mut limited = problem(false);
+        limited["headers"]["Retry-After"] =
+            json!({"required": true, "schema": {"type": "string", "pattern": "^[0-9]+$"}});
+        responses.insert("429".to_owned(), limited);
+    }
     if route.is_view() {
         let schema = match success.body.filter(|_| route.only_reads) {
             Some(body) => (body.schema)(&mut schemas.answers),
@@ -311,7 +317,7 @@ fn problem_statuses(route: &Route) -> Vec<u16> {
         statuses.extend([413, 415]);
     }
     if route.id == routes::PostObservationInput::ID {
-        statuses.extend([422, 429]);
+        statuses.push(422);
     }
     if !route.implemented {
         statuses.push(501);

@@ -12,10 +12,10 @@ use axum::body::{Body, Bytes, HttpBody};
 use axum::extract::{Request, State};
 use axum::middleware::Next;
 use axum::response::Response;
-use bronzeward_core::problem::ProblemCode;
+use bronzeward_core::problem::{Member, ProblemCode};
 pub use bronzeward_engine::request::EpochRead;
 use bronzeward_words::id::RequestId;
-use http::header::{CACHE_CONTROL, CONNECTION, CONTENT_TYPE, WWW_AUTHENTICATE};
+use http::header::{CACHE_CONTROL, CONNECTION, CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
 use http::{HeaderMap, HeaderName, HeaderValue};
 use http_body::{Frame, SizeHint};
 
@@ -151,6 +151,9 @@ fn write_problem(response: &mut Response, refused: &Refused, id: RequestId) {
         CONTENT_TYPE,
         HeaderValue::from_static("application/problem+json"),
     );
+    if let Some(Member::Number(seconds)) = refused.problem.members.get("retryAfter") {
+        headers.insert(RETRY_AFTER, HeaderValue::from(*seconds));
+    }
     if let Some(challenge) = &refused.challenge {
         set(headers, WWW_AUTHENTICATE, &challenge.header());
     }

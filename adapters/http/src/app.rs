@@ -16,6 +16,7 @@ use bronzeward_api::routes::{self, Access as Open, Endpoint, Verb};
 use bronzeward_core::problem::{Member, Problem, ProblemCode};
 use bronzeward_core::time::Span;
 use bronzeward_engine::ingestion::Ingester;
+use bronzeward_engine::observed::Observed;
 use bronzeward_engine::ports::Entropy;
 use bronzeward_engine::principal::authenticate::{
     Access, Authenticated, Authenticator, NotAuthenticated,
@@ -23,6 +24,8 @@ use bronzeward_engine::principal::authenticate::{
 use bronzeward_engine::recovery::look::Recoverer;
 use bronzeward_engine::release::preview::Previewer;
 use bronzeward_engine::world::{Db, World};
+use bronzeward_words::Role;
+use bronzeward_words::observed::Unavailable;
 use http::{HeaderMap, StatusCode};
 
 use crate::answer::{self, EpochReads, RequestIds};
@@ -30,8 +33,9 @@ use crate::authorise;
 use crate::call::Accepted;
 use crate::cursor::CursorKey;
 use crate::handlers::{self, Serve};
-use crate::log;
 use crate::problem::{Challenge, Refused};
+use crate::sent::{Readers, Sent};
+use crate::{headers, log};
 
 /// What of the configuration `GET /server` serves.
 #[derive(Clone, Debug)]
@@ -87,6 +91,8 @@ pub struct App<W: World> {
     pub previewer: Option<Previewer<W>>,
     /// What a plan's diff is read with; none in a process without a renderer.
     pub renderer: Option<Arc<W::Renderer>>,
+    pub observed: Arc<Observed<W>>,
+    pub readers: Readers,
     pub notifier: Arc<W::Notifier>,
     pub cursor_key: CursorKey,
     /// The acts of recovery mode that look at a machine first.
@@ -115,10 +121,10 @@ impl<W: World> App<W> {
         &self,
         headers: &HeaderMap,
         reads: &EpochReads,
-    ) -> Result<Authenticated, Refused> {
+    ) -> Result<Authenticated, NotServed> {
         let Some(header) = headers.get(http::header::AUTHORIZATION) else {
             log::refused("no-credential");
-            return Err(Refused::unauthenticated(Challenge::None));
+            return Err(Refused::unauthenticated(Challenge::None).into());
         };
         let credential = header
             .to_str()
@@ -143,7 +149,7 @@ impl<W: World> App<W> {
                 if credential.starts_with("bwt_") {
                     log::refused("service-token");
                 }
-                Err(Refused::unauthenticated(Challenge::InvalidToken(why)))
+                Err(Refused::unauthenticated(Challenge::InvalidToken(why)).into())
             }
             Err(NotAuthenticated::Revoked) => {
                 log::refused("revoked");
@@ -152,6 +158,9 @@ impl<W: World> App<W> {
                     .into())
             }
             Err(NotAuthenticated::Unavailable(problem)) => Err(problem.into()),
+            Err(NotAuthenticated::Unreadable(problem)) => {
+                Err(NotServed::Unable(Unavailable::Storage, problem))
+            }
         }
     }
 }
@@ -171,9 +180,11 @@ pub fn router<W: World>(app: Arc<App<W>>) -> Router {
     for route in routes::all() {
         let method = if route.id == routes::Readiness::ID {
             let unready = Arc::clone(&app.unready);
-            on(filter(route.method), move || ready(unready()))
+            let answer = move |sent| probe(route, sent, ready(unready()));
+            on(filter(route.method), answer)
         } else if route.access == Open::Anonymous {
-            on(filter(route.method), async || StatusCode::NO_CONTENT)
+            let answer = move |sent| probe(route, sent, async { StatusCode::NO_CONTENT });
+            on(filter(route.method), answer)
         } else {
             let app = Arc::clone(&app);
             let handler = handlers::serve(route);
@@ -205,6 +216,17 @@ pub fn router<W: World>(app: Arc<App<W>>) -> Router {
         ))
 }
 
+async fn probe(
+    route: &routes::Route,
+    sent: HeaderMap,
+    answer: impl Future<Output: IntoResponse>,
+) -> Response {
+    match headers::verification(route, &sent) {
+        Ok(_) => answer.await.into_response(),
+        Err(problem) => Refused::from(problem).into_response(),
+    }
+}
+
 /// 204, or 503 with the names of what is missing.
 async fn ready(unready: impl Future<Output = Vec<&'static str>>) -> Response {
     let names = unready.await;
@@ -228,7 +250,7 @@ async fn unknown<W: World>(app: Arc<App<W>>, request: Request) -> Response {
     let reads = reads_of(&parts.extensions);
     match app.authenticate(&parts.headers, &reads).await {
         Ok(_) => Refused::from(Problem::not_found("There is no such route.")).into_response(),
-        Err(refused) => refused.into_response(),
+        Err(not) => not.answer(&reads),
     }
 }
 
@@ -240,21 +262,31 @@ async fn serve<W: World>(
     request: Request,
 ) -> Response {
     let reads = reads_of(request.extensions());
-    match answered(&app, route, handler, params, request).await {
-        Ok(response) => response,
-        Err(NotServed::Before(refused)) => refused.into_response(),
-        Err(NotServed::Handler(refused)) => {
-            if let Some(read) = refused.read {
-                reads.report(read);
-            }
-            Refused::from(refused.problem).into_response()
-        }
-    }
+    let answered = answered(&app, route, handler, params, request).await;
+    answered.unwrap_or_else(|not| not.answer(&reads))
 }
 
 enum NotServed {
     Before(Refused),
+    /// A view tells the reason, every other route the problem.
+    Unable(Unavailable, Problem),
     Handler(bronzeward_engine::request::Refused),
+}
+
+impl NotServed {
+    fn answer(self, reads: &EpochReads) -> Response {
+        let refused = match self {
+            Self::Before(refused) => refused,
+            Self::Unable(_, problem) => problem.into(),
+            Self::Handler(refused) => {
+                if let Some(read) = refused.read {
+                    reads.report(read);
+                }
+                refused.problem.into()
+            }
+        };
+        refused.into_response()
+    }
 }
 
 impl From<Refused> for NotServed {
@@ -277,6 +309,25 @@ async fn answered<W: World>(
     request: Request,
 ) -> Result<Response, NotServed> {
     let (parts, body) = request.into_parts();
+    let (who, role) = match allowed(app, route, &parts).await {
+        Ok(allowed) => allowed,
+        Err(NotServed::Unable(reason, _)) if route.is_view() => {
+            let sent = Sent::new(&parts.headers, body);
+            return Ok(handlers::unavailable(route, reason, sent).await);
+        }
+        Err(not) => return Err(not),
+    };
+    let accepted = Accepted::new(app, route, params, who, role, parts, body)?;
+    let handler = handler.ok_or_else(|| Problem::new(ProblemCode::NotImplemented))?;
+    handler(accepted).await.map_err(NotServed::Handler)
+}
+
+/// Who asks and under which role, if this process serves the route to them.
+async fn allowed<W: World>(
+    app: &App<W>,
+    route: &routes::Route,
+    parts: &http::request::Parts,
+) -> Result<(Authenticated, Option<Role>), NotServed> {
     let reads = reads_of(&parts.extensions);
     let who = app.authenticate(&parts.headers, &reads).await?;
     let rules = app.db.rules();
@@ -285,9 +336,8 @@ async fn answered<W: World>(
             log::acting(principal, None);
         }
     })?;
-    authorise::serves(&rules, route, app.db.start_mode())?;
+    authorise::serves(&rules, route, app.db.start_mode())
+        .map_err(|problem| NotServed::Unable(Unavailable::Recovery, problem))?;
     authorise::implemented(route)?;
-    let accepted = Accepted::new(app, route, params, who, role, parts, body)?;
-    let handler = handler.ok_or_else(|| Problem::new(ProblemCode::NotImplemented))?;
-    handler(accepted).await.map_err(NotServed::Handler)
+    Ok((who, role))
 }

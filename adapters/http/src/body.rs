@@ -11,10 +11,10 @@ use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use crate::headers;
 
 /// The JSON of a request that must have a body. No more than the bound is read.
-pub async fn read(headers: &HeaderMap, body: Body) -> Result<Json, Problem> {
+pub async fn read(headers: &HeaderMap, body: Body, most: usize) -> Result<Json, Problem> {
     headers::json_content(headers)?;
-    let bytes = collected(body).await?;
-    Json::read(&bytes).map_err(|error| refusal(&error))
+    let bytes = collected(body, most).await?;
+    Json::read_within(&bytes, most).map_err(|error| refusal(&error))
 }
 
 /// The typed body of a request.
@@ -27,14 +27,14 @@ where
 
 /// A request that takes no body.
 pub async fn none(body: Body) -> Result<(), Problem> {
-    if collected(body).await?.is_empty() {
+    if collected(body, MAX_BODY_BYTES).await?.is_empty() {
         return Ok(());
     }
     Err(refusal(&BodyError::new("", "body-not-taken")))
 }
 
-async fn collected(body: Body) -> Result<Vec<u8>, Problem> {
-    match Limited::new(body, MAX_BODY_BYTES).collect().await {
+async fn collected(body: Body, most: usize) -> Result<Vec<u8>, Problem> {
+    match Limited::new(body, most).collect().await {
         Ok(collected) => Ok(collected.to_bytes().to_vec()),
         Err(error) if error.downcast_ref::<LengthLimitError>().is_some() => {
             Err(refusal(&BodyError::new("", "body-too-large")))

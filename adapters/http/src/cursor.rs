@@ -1,8 +1,7 @@
 //! Cursors: opaque to clients, bound to their collection, filters, direction and epoch.
 //!
 //! A cursor is signed, so that nobody writes one and an epoch's cursor cannot be made to
-//! fit another. It holds identifiers and machine revisions only, never a sequence number of
-//! the database.
+//! fit another. It holds a place in its list, never a sequence number of the database.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -15,8 +14,8 @@ use sha2::Sha256;
 use crate::query::cursor_invalid;
 
 const TAG_BYTES: usize = 32;
-/// Longer than any cursor made here; a longer text is not looked at.
-const MAX_TEXT: usize = 2048;
+/// Longer than any cursor made here, which may hold a row's key; a longer text is not looked at.
+const MAX_TEXT: usize = 64 * 1024;
 /// Keeps a cursor's tag apart from anything else the key might sign.
 const DOMAIN: &[u8] = b"bronzeward cursor 1\0";
 

@@ -1,13 +1,14 @@
 //! The headers of a write: If-Match, Idempotency-Key, Bronzeward-Expected-Epoch,
-//! Content-Type.
+//! Content-Type, and that of a verification read.
 //!
 //! A malformed header is never taken as an absent one.
 
-use bronzeward_api::routes::Route;
+use bronzeward_api::bodies::observed::VERIFICATION_HEADER;
+use bronzeward_api::routes::{Endpoint, PostObservationInput, Route};
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::revision::Etag;
-use bronzeward_words::id::EpochId;
+use bronzeward_words::id::{EpochId, VerificationId};
 use http::header::{CONTENT_TYPE, IF_MATCH};
 use http::{HeaderMap, HeaderName};
 
@@ -106,6 +107,24 @@ pub fn expected_epoch(headers: &HeaderMap) -> Result<Option<EpochId>, Problem> {
             .map(Some)
             .map_err(|_| malformed_epoch()),
     }
+}
+
+/// The reading that an input says it is. No other request may say so.
+pub fn verification(route: &Route, headers: &HeaderMap) -> Result<Option<VerificationId>, Problem> {
+    let mut values = headers.get_all(VERIFICATION_HEADER).iter();
+    let Some(value) = values.next() else {
+        return Ok(None);
+    };
+    if route.id != PostObservationInput::ID {
+        let problem = Problem::invalid_request("Only an input is sent with ");
+        return Err(problem.say(VERIFICATION_HEADER).say("."));
+    }
+    let text = value.to_str().ok().filter(|_| values.next().is_none());
+    let read = text.and_then(|text| VerificationId::parse(text).ok());
+    read.map(Some).ok_or_else(|| {
+        let problem = Problem::validation("verification-read").say(VERIFICATION_HEADER);
+        problem.say(" is one identifier of a verification read.")
+    })
 }
 
 fn other_content() -> Problem {

@@ -10,12 +10,14 @@ pub mod body;
 pub mod call;
 pub mod cursor;
 pub mod fingerprint;
+pub mod graphql;
 mod handlers;
 pub mod headers;
 mod log;
 pub mod problem;
 pub mod query;
 pub mod reply;
+pub mod sent;
 
 #[cfg(test)]
 mod tests;

@@ -45,7 +45,7 @@ fn line(method: &str, route: &str, response: &Response, took: Duration) {
     let code = refused.map(|refused| refused.problem.code);
     // Anybody can ask for these as often as they like.
     let stranger = route == "/readyz" || code == Some(ProblemCode::Unauthenticated);
-    let read = code.is_none() && matches!(method, "GET" | "HEAD");
+    let read = response.status().is_success() && matches!(method, "GET" | "HEAD");
     let (status, code) = (
         response.status().as_u16(),
         code.map(tracing::field::display),

@@ -38,6 +38,13 @@ impl<E: Endpoint> Answered<E> {
         Self::new(events.into_response())
     }
 
+    /// An answer whose status or type the route's declaration does not give: a check that kept
+    /// nothing, a view of any kind, one that is unavailable.
+    pub fn other(status: StatusCode, body: &impl Serialize) -> Self {
+        let json = [(CONTENT_TYPE, HeaderValue::from_static("application/json"))];
+        Self::new((status, json, text(body)).into_response())
+    }
+
     /// What a transaction rendered, now or earlier.
     pub fn stored(answer: Answer) -> Self {
         let Rendered {
@@ -71,11 +78,7 @@ impl<E: Endpoint> Answered<E> {
 
 /// The answer of a read.
 pub fn ok<E: Endpoint>(body: &E::Answer) -> Answered<E> {
-    let mut response = (E::ROUTE.success.status, text(body)).into_response();
-    response
-        .headers_mut()
-        .insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    Answered::new(response)
+    Answered::other(E::ROUTE.success.status, body)
 }
 
 /// The same with the ETag of what was read.

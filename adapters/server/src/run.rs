@@ -214,6 +214,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
         previewer: worker.map(Previewer::new),
         renderer,
         observed,
+        readers: bronzeward_http::sent::Readers::default(),
         readers: Default::default(),
         notifier,
         cursor_key: CursorKey::new(cursor_key),

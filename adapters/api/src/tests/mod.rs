@@ -3,5 +3,6 @@
 mod bodies;
 mod document;
 mod forms;
+mod inputs;
 mod released;
 mod table;

@@ -17,6 +17,7 @@ mod ingestion_review;
 mod machine;
 mod machine_act;
 mod node_observation;
+mod observed;
 mod operation;
 mod operation_act;
 mod plan;
@@ -36,6 +37,8 @@ use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
 
 use crate::call::{Accepted, Call};
+
+pub(crate) use observed::unavailable;
 
 type Serving<'a> = Pin<Box<dyn Future<Output = Result<Response, Refused>> + Send + 'a>>;
 
@@ -142,6 +145,24 @@ served! {
     ListDependencyReleases => dependency::releases,
     ListAlertsOfDependency => dependency::alerts_of,
     ListDependencyAlerts => dependency::all_alerts,
+    PostObservationInput => observed::input,
+    ListObservedCollections => observed::collections,
+    ListObservedResources => observed::resources,
+    ListObservedDifferences => observed::differences,
+    ListObservedDecisions => observed::decisions,
+    QueryObservedState => observed::graphql,
+    ApproveDecision => observed::approve,
+    RejectDecision => observed::reject,
+    PauseObservations => observed::pause,
+    CreateObservationConfiguration => observed::put_modules,
+    ListObservationConfigurations => observed::configurations,
+    ReadObservationConfiguration => observed::configuration,
+    ListObservationRuns => observed::due,
+    ReadObservationRun => observed::read_run,
+    TakeObservationRun => observed::take,
+    StartObservationRun => observed::start,
+    EndObservationRun => observed::end,
+    TakeVerificationRead => observed::take_read,
     ListActs => system::acts,
     ReadIdentity => system::identity,
     ReadServer => system::server,

@@ -87,6 +87,7 @@ pub async fn server<W: World>(
     let features = [
         (Feature::Execution, served.execution),
         (Feature::Ingestion, provider),
+        (Feature::Observed, provider),
         (Feature::Publication, provider),
     ];
     Ok(ok(&Server {

@@ -16,7 +16,7 @@ fn json_headers() -> HeaderMap {
 }
 
 async fn refusal(bytes: Vec<u8>) -> Problem {
-    let json = match body::read(&json_headers(), Body::from(bytes)).await {
+    let json = match body::read(&json_headers(), Body::from(bytes), MAX_BODY_BYTES).await {
         Ok(json) => json,
         Err(problem) => return problem,
     };
@@ -44,7 +44,7 @@ async fn a_body_over_the_bound_is_read_no_further() {
     assert_eq!(problem.members["rule"], Member::text("body-too-large"));
     // A body without an end: it is refused although it never finishes.
     let endless = futures_stream();
-    let outcome = body::read(&json_headers(), Body::from_stream(endless)).await;
+    let outcome = body::read(&json_headers(), Body::from_stream(endless), MAX_BODY_BYTES).await;
     let problem = outcome.err().unwrap();
     assert_eq!(problem.members["rule"], Member::text("body-too-large"));
 }
@@ -74,12 +74,14 @@ async fn a_body_of_another_content_type_is_refused_unread() {
             HeaderValue::from_str(content).unwrap(),
         )]);
         assert!(
-            body::read(&headers, Body::from("{}")).await.is_err(),
+            body::read(&headers, Body::from("{}"), MAX_BODY_BYTES)
+                .await
+                .is_err(),
             "{content}"
         );
     }
     assert!(
-        body::read(&HeaderMap::new(), Body::from("{}"))
+        body::read(&HeaderMap::new(), Body::from("{}"), MAX_BODY_BYTES)
             .await
             .is_err()
     );
@@ -93,7 +95,9 @@ async fn a_body_of_another_content_type_is_refused_unread() {
             HeaderValue::from_str(content).unwrap(),
         )]);
         assert!(
-            body::read(&headers, Body::from("{}")).await.is_ok(),
+            body::read(&headers, Body::from("{}"), MAX_BODY_BYTES)
+                .await
+                .is_ok(),
             "{content}"
         );
     }

@@ -25,6 +25,8 @@ use crate::world::World;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DueWork {
     pub decision: DecisionId,
+    /// The decision's.
+    pub number: i64,
     /// For a reading.
     pub run: Option<OperationId>,
     /// The one whose commands are to run: the subscriber, or for a reading the finality producer.
@@ -141,6 +143,7 @@ impl<W: World> Transactions<W> {
             };
             due.extend(action.map(|action| DueWork {
                 decision,
+                number: record.decision.number,
                 run: record.decision.run,
                 action: action.clone(),
             }));

@@ -115,6 +115,8 @@ pub enum NotAuthenticated {
     Revoked,
     /// 503: nobody could tell.
     Unavailable(Problem),
+    /// The same, because of the database.
+    Unreadable(Problem),
 }
 
 /// One sentence for every defect of a service's token: which one it is, is for those to learn
@@ -124,7 +126,7 @@ const SERVICE_REFUSED: NotAuthenticated = NotAuthenticated::Refused(Cow::Borrowe
 ));
 
 fn unreadable(_: StoreError) -> NotAuthenticated {
-    NotAuthenticated::Unavailable(Problem::dependency_unavailable(
+    NotAuthenticated::Unreadable(Problem::dependency_unavailable(
         "The database could not be read.",
     ))
 }

@@ -46,7 +46,9 @@ impl Asked {
                 Refused::from(Problem::new(ProblemCode::Unauthenticated))
             }
             NotAuthenticated::Revoked => Problem::new(ProblemCode::IdentityRevoked).into(),
-            NotAuthenticated::Unavailable(problem) => problem.into(),
+            NotAuthenticated::Unavailable(problem) | NotAuthenticated::Unreadable(problem) => {
+                problem.into()
+            }
         })?;
         let (route, action) = (self.route, self.route.action);
         let role = authorise(

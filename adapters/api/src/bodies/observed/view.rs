@@ -94,7 +94,8 @@ pub struct Collection {
     pub producer: String,
     pub collection: String,
     pub status: CollectionStatus,
-    pub scope: String,
+    /// Null where its producer is gone.
+    pub scope: Option<String>,
     pub usable: bool,
     pub rows: i64,
     pub read_at: Option<i64>,
@@ -122,7 +123,7 @@ pub struct Resource {
     pub name: Option<String>,
     pub status: ResourceStatus,
     /// Why it is not usable.
-    pub reason: Option<String>,
+    pub reason: Option<MatchReason>,
     pub values: BTreeMap<String, Value>,
     pub read_at: i64,
     pub age: i64,

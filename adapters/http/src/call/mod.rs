@@ -1,5 +1,7 @@
 //! One authenticated and authorised request, as a handler sees it.
 
+mod unkeyed;
+
 use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::{Mutex, PoisonError};
@@ -20,7 +22,7 @@ use bronzeward_engine::request::{Admitted, Answer, EpochRead, Refused, Requests}
 use bronzeward_engine::world::{RawSnapshot, World};
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Role;
-use bronzeward_words::id::{Id, Kind, RequestId};
+use bronzeward_words::id::{Id, Kind, RequestId, VerificationId};
 use bronzeward_words::name::Malformed;
 use http::HeaderMap;
 use http::request::Parts;
@@ -42,6 +44,8 @@ pub struct Accepted<'a, W: World> {
     pub route: &'static Route,
     pub who: Authenticated,
     pub query: Query,
+    /// The reading that an input says it is.
+    pub verification: Option<VerificationId>,
     role: Option<Role>,
     params: BTreeMap<String, String>,
     headers: HeaderMap,
@@ -91,6 +95,7 @@ impl<'a, W: World> Accepted<'a, W> {
             route,
             who,
             query,
+            verification: headers::verification(route, &parts.headers)?,
             role,
             params,
             request: parts
@@ -127,6 +132,19 @@ impl<'a, W: World> Accepted<'a, W> {
         Ok((snapshot, read))
     }
 
+    /// Who acts. A person's first request makes their row.
+    pub async fn actor(&self) -> Result<Actor, Refused> {
+        let access = self.app.access.now();
+        let principal = self.app.authenticator(&access).principal(&self.who).await?;
+        crate::log::acting(principal, self.role);
+        let role = self.role;
+        Ok(Actor {
+            principal,
+            role: role.ok_or_else(|| Problem::internal("An actor without a role."))?,
+            kind: self.who.kind,
+        })
+    }
+
     fn take_body(&mut self) -> Body {
         let body = self.body.get_mut().unwrap_or_else(PoisonError::into_inner);
         std::mem::replace(body, Body::empty())
@@ -151,27 +169,18 @@ impl<'a, W: World> Accepted<'a, W> {
             json,
         )?;
         let (fingerprint, keyed) = self.fingerprint(input).await?;
-        let access = self.app.access.now();
-        let principal = self.app.authenticator(&access).principal(&self.who).await?;
-        crate::log::acting(principal, self.role);
+        let actor = self.actor().await?;
         let recomputed = match keyed {
             None => None,
             Some((fingerprints, text)) => {
                 fingerprints
-                    .under_the_record(principal, &written.key, &fingerprint, &text)
+                    .under_the_record(actor.principal, &written.key, &fingerprint, &text)
                     .await?
             }
         };
-        let role = self
-            .role
-            .ok_or_else(|| Problem::internal("A write without a role."))?;
         Ok(Write {
             admitted: Admitted {
-                actor: Actor {
-                    principal,
-                    role,
-                    kind: self.who.kind,
-                },
+                actor,
                 key: written.key,
                 fingerprint,
                 recomputed,
@@ -281,7 +290,7 @@ impl<'a, W: World, E: Endpoint> Call<'a, W, E> {
     {
         let written = headers::write(self.route, &self.headers)?;
         let sent = self.accepted.take_body();
-        let json = body::read(&self.headers, sent).await?;
+        let json = body::read(&self.headers, sent, self.route.body_bytes).await?;
         let typed = body::typed(&json)?;
         self.admit(written, Some(&json), typed).await
     }

@@ -20,7 +20,7 @@ use crate::run::{ServeError, part};
 use crate::tokens::database;
 
 /// Every worker program evaluates normalisers; without `observed.worker` the newest does.
-pub(crate) fn evaluator(config: &Config) -> Option<PathBuf> {
+fn evaluator(config: &Config) -> Option<PathBuf> {
     let renderer = config.renderer.as_ref()?;
     let programs = renderer.programs.iter();
     let newest = programs.max_by_key(|(minor, _)| Contract::parse(minor));

@@ -82,7 +82,9 @@ fn parts(config: &Config, faults: &mut Faults) {
             .programs
             .values()
             .map(|file| ("renderer.programs", file));
-        for (place, file) in one.chain(each) {
+        let evaluator = config.observed.worker.iter();
+        let evaluator = evaluator.map(|file| ("observed.worker", file));
+        for (place, file) in one.chain(each).chain(evaluator) {
             if !file.is_file() || access(file, Access::EXEC_OK).is_err() {
                 faults.add(place, "names a program that this user may run");
             }

@@ -121,6 +121,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0014_observed_state.sql"),
         published: None,
     },
+    Migration {
+        version: 15,
+        name: "desired_values",
+        sql: include_str!("../../../migrations/0015_desired_values.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

@@ -247,6 +247,7 @@ impl PgTx {
             ciphertext_digest: Digest::of(new.ciphertext.as_str().as_bytes()),
             validation_result: "passed",
             validated_at: new.validated_at,
+            desired: Some(new.desired.clone()),
         })?;
         insert!(self, dependency_encryption {
             (release_id, machine_id): (of, new.machine),

@@ -1032,6 +1032,7 @@ diesel::table! {
         machinery_checksum -> Nullable<Text>,
         kubernetes_version -> Nullable<Text>,
         observed -> Bool,
+        desired -> Nullable<Text>,
     }
 }
 

@@ -10,6 +10,7 @@ use bronzeward_machineconfig::compose::Review;
 use bronzeward_machineconfig::compose::{Fate, Record, Report};
 use bronzeward_machineconfig::refusal::Origin;
 use bronzeward_machineconfig::secret::reference::Version;
+use bronzeward_observed::desired;
 use bronzeward_words::ReferenceKind;
 use bronzeward_words::canonical::{Digest, release_content_digest};
 use bronzeward_words::digest::ConfigDigest;
@@ -74,6 +75,11 @@ pub(crate) fn unit<W: World>(
             ciphertext,
             key,
             review: review(&compiled.report)?,
+            desired: desired::kept(
+                &compiled.report.values,
+                compiled.machine_type,
+                &compiled.renderer.kubernetes_version,
+            ),
             validated_at: compiled.validated_at,
             renderer: compiled.renderer.clone(),
             observation: observed.observation.started.id,

@@ -7,13 +7,14 @@
 use bronzeward_core::release::BoundDraft;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    Dependency, Find, InsertWith, LeftOut, LeftOutOf, List, MachinesOf, NewRelease,
+    Dependency, DesiredIn, Find, InsertWith, LeftOut, LeftOutOf, List, MachinesOf, NewRelease,
     NewReleaseMachine, Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow,
     ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
 };
 use bronzeward_words::id::{
     ClusterId, EpochId, HeadId, ImportBaseRevisionId, MachineId, OperationId, ReleaseId,
 };
+use serde_json::Value as Json;
 
 use crate::change::watched;
 use crate::pg::session::Session;
@@ -140,6 +141,18 @@ impl Find<MachinesOf, ReleaseMachineRow> for Session {
     async fn find(&mut self, &MachinesOf(of): &MachinesOf) -> Out<Vec<ReleaseMachineRow>> {
         self.query("read release's machines", |tables, eye| {
             machines(tables, eye, of).map(|it| it.new.row(of)).collect()
+        })
+        .await
+    }
+}
+
+impl Find<DesiredIn, (MachineId, Json)> for Session {
+    async fn find(&mut self, &DesiredIn(of): &DesiredIn) -> Out<Vec<(MachineId, Json)>> {
+        self.query("read what is desired", |tables, eye| {
+            let json = |text| serde_json::from_str(text).expect("a publication keeps JSON");
+            machines(tables, eye, of)
+                .map(|it| (it.new.machine, json(&it.new.desired)))
+                .collect()
         })
         .await
     }

@@ -6,17 +6,16 @@ mod inputs;
 use std::collections::BTreeSet;
 
 use bronzeward_engine::ports::store::{
-    AllModules, DefinitionsOf, DesiredIn, FilesNamed, Find, Insert, List, Lock, LockMode,
-    ModulesRow, NewModules, ObservedReads, ObservedState, ObservedWrites, Page, Paged, Read, Set,
-    StoreError, TheObserved, Verdict,
+    AllModules, DefinitionsOf, FilesNamed, Find, Insert, List, Lock, LockMode, ModulesRow,
+    NewModules, ObservedReads, ObservedState, ObservedWrites, Page, Paged, Read, Set, StoreError,
+    TheObserved, Verdict,
 };
 use bronzeward_observed::collection::Collection;
 use bronzeward_observed::decision::{Decision, Unconfirmed};
 use bronzeward_observed::finality::Verification;
 use bronzeward_observed::input::Ledger;
 use bronzeward_observed::modules::ModuleSet;
-use bronzeward_words::id::{DecisionId, MachineId, ModuleSetId, OperationId, VerificationId};
-use serde_json::Value as Json;
+use bronzeward_words::id::{DecisionId, ModuleSetId, OperationId, VerificationId};
 
 pub use decisions::KeptRun;
 pub use inputs::{KeptInput, KeptRow};
@@ -164,12 +163,5 @@ impl Find<FilesNamed, (String, Vec<u8>)> for Session {
             Some((sha256.clone(), content.0.clone()))
         });
         Ok(found.collect())
-    }
-}
-
-impl Find<DesiredIn, (MachineId, Json)> for Session {
-    async fn find(&mut self, _: &DesiredIn) -> Out<Vec<(MachineId, Json)>> {
-        self.statement("read what is desired").await?;
-        Ok(Vec::new())
     }
 }

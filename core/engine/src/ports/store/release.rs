@@ -97,6 +97,8 @@ pub struct NewReleaseMachine {
     pub key: TransitKey,
     /// The redacted configuration, or the notice that stands for it.
     pub review: Result<String, &'static str>,
+    /// JSON: what observed state takes the machine's properties from. No digest covers it.
+    pub desired: String,
     pub validated_at: DbTime,
     /// The machinery that composed and validated it: that of the minor which the machine runs.
     pub renderer: RendererRecord,

@@ -71,6 +71,22 @@ pub(super) fn shown<R: Rules>(bench: &Bench, rules: R) -> Option<Node> {
     }
 }
 
+// covers-part: OBS-CMP-5 (what any means of redaction hid is not among a review's values)
+#[test]
+fn the_values_of_a_review_have_a_gap_for_all_that_it_hides_and_a_withheld_one_has_none() {
+    let bench = means().fragment(map(vec![("size", text("large"))]));
+    let gap = "<redacted>";
+    let expected = serde_json::json!({
+        "secret": gap, "short": gap, "pass": gap, "pin": gap, "wipe": gap, "size": "large",
+    });
+    assert_eq!(bench.compile(Enforced).report.values, [expected]);
+    let withheld = bench.compile(Without::rules(&[Rule::RedactByValue])).report;
+    assert_eq!(
+        (withheld.review, withheld.values),
+        (Review::Withheld, Vec::new())
+    );
+}
+
 #[test]
 fn each_means_of_redaction_hides_what_the_others_do_not() {
     let bench = means();

@@ -21,7 +21,7 @@ use crate::run::{ServeError, part};
 const COOKIE_LABEL: &[u8] = b"bronzeward cookie 1\0";
 
 /// First segments of the paths that the pages never get.
-const NO_PAGES: [&str; 4] = ["api", "livez", "readyz", ".well-known"];
+const NO_PAGES: [&str; 5] = ["api", "graphql", "livez", "readyz", ".well-known"];
 
 /// All that the server's port answers: `api` itself where nobody signs in.
 pub(crate) fn beside<R: Rules>(

@@ -99,9 +99,10 @@ impl Ledger {
         if let Some(oldest) = self.recent.first()
             && self.recent.len() >= limits.requests
         {
+            let wait = *oldest + limits.window - now;
             return Err(InputRefused::Limit {
                 limit: InputLimit::Rate,
-                retry_seconds: (*oldest + limits.window).as_seconds() - now.as_seconds() + 1,
+                retry_seconds: (wait.as_micros() + 999_999) / 1_000_000,
             });
         }
         self.recent.push(now);

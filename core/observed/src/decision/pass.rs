@@ -43,13 +43,22 @@ pub fn opening(
 ) -> Opening {
     let source = facts.sight.as_ref().and_then(|sight| sight.source.as_ref());
     let (Some(terms), Some(source)) = (facts.difference(), source) else {
-        return counted.map_or(Opening::Nothing, |old| Opening::Count(old.forgotten()));
+        // A read that has only grown old still waits for the next one to confirm it.
+        let aged = |old: &Unconfirmed| {
+            let unknown = facts
+                .sight
+                .as_ref()
+                .is_some_and(|sight| sight.status == VertexStatus::Unknown);
+            unknown && source.is_some_and(|source| source.place == old.place)
+        };
+        let over = counted.filter(|old| old.reads > 0 && !aged(old));
+        return over.map_or(Opening::Nothing, |old| Opening::Count(old.forgotten()));
     };
     if facts.is_paused(rules) || facts.effective_mode(rules, terms.mode) == Mode::Observe {
         return Opening::Nothing;
     }
     let material = terms.material();
-    let reads = match counted.filter(|old| old.material == material) {
+    let reads = match counted.filter(|old| old.reads > 0 && old.material == material) {
         Some(old) => old.reads + i64::from(source.place > old.place),
         None => 1,
     };
@@ -152,7 +161,9 @@ impl Record {
             DecisionState::Queued => run?
                 .has_lapsed(limits, facts.now)
                 .then(|| self.clone().give_back(facts.now)),
-            DecisionState::Possible if !rules.holds(Rule::RearmClosed, !converged) => Some(close()),
+            DecisionState::Possible if converged && rules.holds(Rule::RearmClosed, false) => {
+                Some(close())
+            }
             DecisionState::Possible => {
                 let due = run?.started_at? + Span::seconds(self.decision.terms.finality.timeout);
                 (!run?.overdue && facts.now >= due)

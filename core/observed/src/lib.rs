@@ -15,3 +15,6 @@ pub mod output;
 pub mod secret;
 pub mod value;
 pub mod vertex;
+
+#[cfg(test)]
+mod tests;

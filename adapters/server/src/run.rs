@@ -215,7 +215,6 @@ async fn start<R: Rules, D: Renderer + 'static>(
         renderer,
         observed,
         readers: bronzeward_http::sent::Readers::default(),
-        readers: Default::default(),
         notifier,
         cursor_key: CursorKey::new(cursor_key),
         controller_lease: config

@@ -34,10 +34,11 @@ pub fn looks_secret(name: &str, value: &Json) -> bool {
 /// Whether a text is a token of Talos, or has a private key or another token in it.
 pub fn holds_secret(text: &str) -> bool {
     let in_word = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
+    let may_be_token = text.contains('.') || text.contains("bwt_");
     text.len() >= 12
         && (is_talos_token(text.trim())
             || has_private_key(text)
-            || text.split(|c| !in_word(c)).any(is_token)
+            || (may_be_token && text.split(|c| !in_word(c)).any(is_token))
             || has_encoded_private_key(text))
 }
 

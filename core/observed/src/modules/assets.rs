@@ -85,10 +85,27 @@ impl Table<'_> {
         let Some((line, columns)) = records.next() else {
             return;
         };
+        let long = format!("the row has more fields than line {line} names columns");
         let different: BTreeSet<&String> = columns.iter().filter(|name| is_name(name)).collect();
         if different.len() != columns.len() {
             let message = "the first row must give each column a name of its own";
             return self.folder.flaw(self.path, line, Syntax, message);
+        }
+        for column in columns
+            .iter()
+            .filter(|name| !self.kinds.contains_key(name.as_str()))
+        {
+            if self
+                .kinds
+                .keys()
+                .any(|typed| typed.eq_ignore_ascii_case(column))
+            {
+                let message = format!(
+                    "`{}` has its type in `module.toml` under other capitals",
+                    shown(column)
+                );
+                self.folder.flaw(self.path, line, Reference, message);
+            }
         }
         for hidden in columns[1..]
             .iter()
@@ -99,7 +116,7 @@ impl Table<'_> {
         for (line, fields) in records {
             let flaw = |message| self.folder.flaw(self.path, line, Syntax, message);
             if fields.len() > columns.len() {
-                flaw("the row has more fields than the first row names columns");
+                flaw(long.as_str());
             } else if !is_name(&fields[0]) {
                 flaw("the first field names the row: it is not empty and has at most 2,048 bytes");
             } else if let Some((id, row)) = self.row(line, &columns, &fields)

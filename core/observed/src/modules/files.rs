@@ -212,9 +212,14 @@ fn secret_lines(text: &str) -> Vec<u32> {
         line.split(['"', '\'']).any(holds_secret) || line.split(|c| !in_word(c)).any(bare)
     };
     let lines: Vec<&str> = text.lines().collect();
-    let found = (1..).zip(&lines).filter(|(_, line)| holds(line));
+    // A Talos token alone is not found in the whole text.
+    let anywhere = holds_secret(text);
+    let suspect = |line: &str| anywhere || line.contains('.');
+    let found = (1..)
+        .zip(&lines)
+        .filter(|(_, line)| suspect(line) && holds(line));
     let found: Vec<u32> = found.map(|(number, _)| number).collect();
-    if !found.is_empty() || !holds_secret(text) {
+    if !found.is_empty() || !anywhere {
         return found;
     }
     // An encoded key whose first words are wrapped.

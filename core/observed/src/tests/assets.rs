@@ -1,6 +1,6 @@
 //! Vertices from the tables of a module.
 
-use bronzeward_words::observed::ModuleRule::{Secret, Syntax, Type};
+use bronzeward_words::observed::ModuleRule::{Reference, Secret, Syntax, Type};
 use serde_json::json;
 
 use super::*;
@@ -58,6 +58,7 @@ fn a_table_that_cannot_be_read_is_refused_at_each_line() {
     ];
     table(text).is_refused(&flaws.map(|(line, rule)| (TABLE, line, rule)));
     table("name,port,port\n").is_refused(&[(TABLE, 1, Syntax)]);
+    table("name,Port\na,1").is_refused(&[(TABLE, 1, Reference)]);
     table("name,weight\na,NaN").is_refused(&[(TABLE, 2, Type)]);
     table(b"name\n\xe4").is_refused(&[(TABLE, 2, Syntax)]);
     let machines = "cloud/assets/machine.csv";

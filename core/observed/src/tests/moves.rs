@@ -9,6 +9,8 @@ use super::scene::{Scene, ended, rows, shown};
 use super::*;
 use crate::decision::Record;
 
+type Move = (DecisionState, DecisionState);
+
 /// None where it is refused.
 type Event = fn(&mut Scene, &Record) -> Option<Record>;
 
@@ -28,7 +30,7 @@ fn failure_and_recovery(scene: &mut Scene) {
 
 /// Each event with the moves that it makes. From every other state it leads nowhere else.
 #[rustfmt::skip]
-const EVENTS: &[(&str, Event, &[(DecisionState, DecisionState)])] = &[
+const EVENTS: &[(&str, Event, &[Move])] = &[
     ("approve", |s, r| s.approve(r).ok(), &[(AwaitingApproval, Approved)]),
     ("reject", |_, r| r.clone().reject(&shown(r)).ok(), &[(AwaitingApproval, Rejected), (Approved, Rejected)]),
     ("take", |s, r| s.take(r).ok(), &[(Approved, Queued)]),

@@ -101,7 +101,7 @@ const OF_SETTINGS: &[Case] = &[
     ("[\"witness\"]", "\"witness\"", 2, Type),
 ];
 
-// covers-part: OBS-DEF-2 (each rule that needs no evaluator or database refuses with path and line)
+// covers: OBS-DEF-2 (each rule refuses the whole folder with path and line, all failures at once, and the running revision stays)
 #[test]
 fn each_mistake_is_one_flaw_at_its_line() {
     let all = [
@@ -123,7 +123,7 @@ fn each_mistake_is_one_flaw_at_its_line() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-// covers-part: OBS-DEF-2 (all failures of a folder are told at once)
+// covers: OBS-DEF-2 (each rule refuses the whole folder with path and line, all failures at once, and the running revision stays)
 #[test]
 fn all_flaws_are_told_at_once_and_none_repeats_a_value() {
     let files = example()

@@ -38,6 +38,13 @@ groups:
         annotations:
           summary: No Bronzeward server is ready.
 
+      - alert: BronzewardRunOverdue
+        expr: max(bronzeward_runs_overdue) > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: Nobody has shown that a run has ended, so what it works on stays held.
+
       - alert: BronzewardDrift
         expr: max by (cluster) (bronzeward_machines{state="drifted"}) > 0
         for: 10m
@@ -71,3 +78,15 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: OpenBao lost, or may lose, a secret or key that a release needs.
+
+      - alert: BronzewardInputsWait
+        expr: max(bronzeward_input_oldest_seconds) > 300
+        labels: {severity: ticket}
+        annotations:
+          summary: What collectors post is not being normalised.
+
+      - alert: BronzewardDecisionsNearLimit
+        expr: sum(max by (state) (bronzeward_decisions)) >= 0.9 * max(bronzeward_decisions_limit)
+        labels: {severity: ticket}
+        annotations:
+          summary: Soon a difference will get no decision.

@@ -1,6 +1,7 @@
 //! Counts and ages of an installation's records, for whoever watches it. No decision rests on them.
 
 use bronzeward_engine::ports::store::StoreError;
+use bronzeward_words::observed::DecisionState;
 use diesel::prelude::*;
 use diesel::sql_types::{Array, Double, Text};
 
@@ -49,6 +50,11 @@ pub struct Census {
     pub access_expires: Vec<Figure>,
     /// By class.
     pub dependencies: Vec<Figure>,
+    pub pending_inputs: Vec<Figure>,
+    pub oldest_input: Vec<Figure>,
+    /// By state, those that are not archived.
+    pub decisions: Vec<Figure>,
+    pub overdue_runs: Vec<Figure>,
     /// From approval to completion, by cluster.
     pub applies: Vec<Lengths>,
     /// From request to end, by state.
@@ -126,6 +132,7 @@ const ENDED_OPERATIONS: &str = "
      WHERE state IN ('succeeded', 'completed', 'failed', 'rejected', 'cancelled')
      GROUP BY 1";
 
+/// Of plans: a run has no such entry, and is counted where it is overdue.
 const OLDEST_UNRESOLVED: &str = "
     SELECT ARRAY[c.id::text], extract(epoch FROM clock_timestamp() - min((
            SELECT max(e.at) FROM timeline_event e
@@ -148,6 +155,29 @@ const DEPENDENCIES: &str = "
       FROM unnest(ARRAY['retained', 'blocked', 'lost', 'unknown']) word
       LEFT JOIN dependency_status d ON d.class = word
      GROUP BY 1";
+
+/// A pending input has its body, and those that have one have an index.
+fn pending_inputs(figure: &str) -> String {
+    format!(
+        "SELECT ARRAY[]::text[], {figure} FROM observed_input
+          WHERE body IS NOT NULL AND normalization = 'pending'"
+    )
+}
+
+const INPUT_AGE: &str = "extract(epoch FROM clock_timestamp() - min(received_at))";
+
+fn decisions() -> String {
+    format!(
+        "SELECT ARRAY[word], count(d.id) FROM unnest('{{{}}}'::text[]) word
+           LEFT JOIN observed_decision d ON d.state = word AND NOT d.archived
+          GROUP BY 1",
+        DecisionState::WORDS.join(",")
+    )
+}
+
+const OVERDUE_RUNS: &str = "
+    SELECT ARRAY[]::text[], count(*) FROM observed_run
+     WHERE closed_at IS NULL AND overdue AND outcome IS NULL";
 
 const APPLIES: &str = "
     SELECT o.cluster_id::text, e.at - a.at
@@ -195,6 +225,10 @@ impl Census {
             oldest_unresolved: tx.load(figures(OLDEST_UNRESOLVED)).await?,
             access_expires: tx.load(figures(ACCESS_EXPIRES)).await?,
             dependencies: tx.load(figures(DEPENDENCIES)).await?,
+            pending_inputs: tx.load(figures(&pending_inputs("count(*)"))).await?,
+            oldest_input: tx.load(figures(&pending_inputs(INPUT_AGE))).await?,
+            decisions: tx.load(figures(&decisions())).await?,
+            overdue_runs: tx.load(figures(OVERDUE_RUNS)).await?,
             applies: tx.load(lengths(APPLIES)).await?,
             publications: tx.load(lengths(PUBLICATIONS)).await?,
         };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use bronzeward_observed::limits::Limits;
 use bronzeward_postgres::census::{Census, Figure, Lengths};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::family::Family;
@@ -85,6 +86,7 @@ pub(super) fn register(
         ("dependencies", &["class"], "Versions that releases need"),
         &census.dependencies,
     );
+    observed(&mut named, census);
     let ended = census.ended_operations.iter();
     named.counter(
         ("operations_ended", &["kind", "outcome"], "Ended operations"),
@@ -109,6 +111,37 @@ pub(super) fn register(
             "Request to end",
         ),
         &census.publications,
+    );
+}
+
+fn observed(named: &mut Named<'_>, census: &Census) {
+    named.gauge(
+        ("inputs_pending", &[], "Inputs that wait to be normalised"),
+        &census.pending_inputs,
+    );
+    named.gauge(
+        ("input_oldest_seconds", &[], "Longest wait of an input"),
+        &census.oldest_input,
+    );
+    named.gauge(
+        ("decisions", &["state"], "Decisions that are not archived"),
+        &census.decisions,
+    );
+    let limit = Figure {
+        words: Vec::new(),
+        value: Limits::default().decisions as f64,
+    };
+    named.gauge(
+        ("decisions_limit", &[], "How many decisions there may be"),
+        &[limit],
+    );
+    named.gauge(
+        (
+            "runs_overdue",
+            &[],
+            "Runs without a proven end after their timeout",
+        ),
+        &census.overdue_runs,
     );
 }
 

@@ -22,6 +22,12 @@ const QUIET: &str = r#"
     machines{cluster="a",state="drifted"} 1x8 0x300
     machines{cluster="a",state="converged"} 9x300
     machine_reading_age_seconds{cluster="a"} 890x300
+    runs_overdue 1x3 0x300
+    input_oldest_seconds 0+60x5 0x300
+    decisions{instance="a",state="closed_and_rearmed"} 8990x300
+    decisions{instance="b",state="closed_and_rearmed"} 8990x300
+    decisions{instance="a",state="rejected"} 9x300
+    decisions_limit 10000x300
     plan_oldest_seconds{cluster="a",state="proposed"} 0+60x300
     plan_oldest_seconds{cluster="a",state="approved"} 40000x300
     provider_token_expiry_timestamp_seconds{identity="compiler"} 1300000x300
@@ -38,6 +44,9 @@ const CAUSES: &str = r#"
     Down 3 ready{instance="a"} 1 stale
     Drift 10 machines{cluster="a",state="drifted"} 1x20
     NotRead 16 machine_reading_age_seconds{cluster="a"} 0+60x20
+    RunOverdue 5 runs_overdue 1x20
+    InputsWait 6 input_oldest_seconds 0+60x9
+    DecisionsNearLimit 3 decisions{instance="a",state="rejected"} 7+1x9
     ApprovalWaits 1 plan_oldest_seconds{cluster="a",state="proposed"} 28800+60x9
     ExpiresSoon 1 provider_token_expiry_timestamp_seconds{identity="compiler"} 1209600x9
     ExpiresSoon 1 talos_access_expiry_timestamp_seconds{cluster="a"} 1209600x9"#;

@@ -4,6 +4,8 @@ use bronzeward_engine::ports::store::LockMode::{self, KeyShare, NoKeyUpdate, Sha
 use bronzeward_without::Without;
 use bronzeward_words::rules::Rule;
 
+use crate::observed::race;
+use crate::observed::step::Observed::{Open, Take};
 use crate::op::If::{Always, Live, Revision};
 use crate::op::Op::*;
 use crate::op::Row::{Draft, Machine};
@@ -27,7 +29,7 @@ fn twice(first: Op, second: Op) -> Vec<Step> {
 }
 
 /// Each rule that an index of the schema carries, with a case that its index decides.
-fn carried() -> [(Rule, Vec<Step>); 7] {
+fn carried() -> [(Rule, Vec<Step>); 9] {
     [
         (
             Rule::OneClaimPerKey,
@@ -61,6 +63,14 @@ fn carried() -> [(Rule, Vec<Step>); 7] {
         (
             Rule::IntroducedNameFree,
             twice(NewHead(8, 9), NewHead(9, 9)),
+        ),
+        (
+            Rule::OneOpenDecision,
+            steps(race(Observed(Open(2, 2, 0)), Observed(Open(3, 2, 0)))),
+        ),
+        (
+            Rule::LogicalScopeFree,
+            steps(race(Observed(Take(4, 1, 0)), Observed(Take(5, 2, 0)))),
         ),
     ]
 }

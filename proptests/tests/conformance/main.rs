@@ -15,6 +15,7 @@ mod guards;
 mod keys;
 mod lists;
 mod locks;
+mod observed;
 mod op;
 mod parents;
 mod real;

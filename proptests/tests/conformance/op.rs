@@ -4,6 +4,8 @@
 
 use bronzeward_engine::ports::store::{LockMode, Order};
 
+use crate::observed::step::Observed;
+
 /// A session of a case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Who {
@@ -150,6 +152,8 @@ pub enum Op {
     Seed(u8, &'static [i64]),
     /// A cluster under a Talos identifier.
     NewCluster(u8, char),
+
+    Observed(Observed),
 }
 
 /// One step of a case.

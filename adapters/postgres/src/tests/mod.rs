@@ -7,6 +7,7 @@ pub mod heads;
 mod immutable;
 mod inventory;
 mod jobs;
+mod observed;
 mod release;
 mod release_cost;
 mod revisions;

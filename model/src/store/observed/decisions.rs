@@ -29,12 +29,12 @@ watched!(Verification, VerificationId, Verification);
 
 kept!(Decision as "observed_decision", |_: DecisionId, row| {
     unique {
-        "observed_decision_number_key": Some(row.number),
         "observed_decision_open": row.is_open().then_some(
             (&row.terms.action, &row.terms.subject.kind, &row.terms.subject.id)
         ),
+        "observed_decision_number": (!row.archived).then_some(row.number),
     }
-    parents { machine_id: row.terms.subject.machine, approver_id: row.approval.person() }
+    parents { approved_by: row.approval.person() }
 });
 kept!(Verdict as "observed_approval", |_: (DecisionId, i64), row| {
     parents { principal_id: row.by.principal, act_id: row.act }

@@ -38,10 +38,16 @@ watched!(KeptRow, (String, String, String), Resource);
 
 kept!(Ledger as "observed_producer", |_: String, _| {});
 kept!(KeptInput as "observed_input", |_: (String, i64), of| {
-    unique { "observed_input_submission": Some((&of.input.producer, &of.input.submission_id)) }
+    checks {
+        "observed_input_body": of.body.is_none() == (of.input.body_bytes == 0)
+            && (of.body.is_some() || !of.input.is_pending()),
+    }
+    unique {
+        "observed_input_submission": Some((&of.input.producer, &of.input.submission_id)),
+        "observed_input_sequence": Some((&of.input.producer, of.input.sequence)),
+    }
     parents { principal_id: of.input.sender }
 });
-kept!(Collection as "observed_collection", |_: (String, String), _| {});
 
 impl Session {
     /// The producer's receipt that `is` admits, within a statement that has begun.
@@ -67,6 +73,7 @@ impl Session {
             return Ok(written(false));
         };
         change(&mut row);
+        self.passes(&row)?;
         self.put((producer, row.input.slot), row)?;
         Ok(written(true))
     }
@@ -160,7 +167,11 @@ impl Find<AllCollections, Collection> for Session {
 impl Set<Whole, Collection> for Session {
     async fn set(&mut self, _: Whole, new: Collection) -> Out<()> {
         let key = (new.producer.clone(), new.name.clone());
-        self.upsert("set collection", key, new).await
+        self.statement("set collection").await?;
+        let old = self.version::<_, Collection>(&key);
+        let moves_on = old.is_none_or(|old| old.latest <= new.latest);
+        self.check("observed_collection_moves_on", moves_on)?;
+        self.put(key, new)
     }
 }
 

@@ -66,7 +66,7 @@ watched!(Modules, ModuleSetId, Modules);
 
 kept!(ObservedState as "observed_state", |_: (), _| { lock Observed(0) });
 kept!(Modules as "observed_modules", |_: ModuleSetId, of| {
-    parents { author_id: of.row.by.principal, act_id: of.row.act }
+    parents { principal_id: of.row.by.principal, act_id: of.row.act }
 });
 
 read_by!(ModuleSetId => ModulesRow, "read modules", |of: Modules| of.row);
@@ -78,6 +78,7 @@ impl Session {
     /// An INSERT that replaces the row which has its key.
     async fn upsert<K: Key, V: Kept<K>>(&mut self, what: &'static str, key: K, row: V) -> Out<()> {
         self.statement(what).await?;
+        self.passes(&row)?;
         let old = self.version::<K, V>(&key);
         self.keep(key, old.as_deref(), row).await
     }

@@ -40,9 +40,9 @@ pub enum Answer {
     At(String, DbTime),
 }
 
-type Answered = Result<Answer, StoreError>;
+pub type Answered = Result<Answer, StoreError>;
 
-fn text(of: impl Debug) -> Answered {
+pub fn text(of: impl Debug) -> Answered {
     Ok(Answer::Text(format!("{of:?}")))
 }
 
@@ -285,6 +285,9 @@ fn timeless_claim(
 }
 
 async fn in_tx<T: StoreTx>(tx: &mut T, op: &Op) -> Answered {
+    if let Op::Observed(observed) = op {
+        return crate::observed::step::step(tx, *observed).await;
+    }
     if let Some(answer) = read(tx, op).await {
         return answer;
     }

@@ -316,7 +316,8 @@ ALTER TABLE operation
              AND num_nonnulls(machine_id, plan_id, claim_id) = 0
         WHEN 'ingest' THEN num_nulls(draft_id, draft_revision, machine_id, claim_id,
                                      created_by, created_role) = 0 AND plan_id IS NULL
-        WHEN 'action' THEN num_nonnulls(plan_id, draft_id, draft_revision, claim_id) = 0
+        WHEN 'action' THEN num_nulls(created_by, created_role) = 0
+             AND num_nonnulls(plan_id, draft_id, draft_revision, claim_id) = 0
         ELSE num_nulls(machine_id, plan_id) = 0
              AND num_nonnulls(draft_id, draft_revision, claim_id) = 0 END),
     DROP CONSTRAINT operation_owner,

@@ -70,6 +70,9 @@ impl<M: Access> Read<OperationOf, OperationId> for PgRows<M> {
             OperationOf::Plan(id) => all.filter(dsl::plan_id.eq(id.raw())),
             OperationOf::Claim(id) => all.filter(dsl::claim_id.eq(id.raw())),
             OperationOf::Scope(id) => all.filter(dsl::machine_id.eq(id.raw())).filter(holds),
+            OperationOf::PlanOn(id) => all
+                .filter(dsl::machine_id.eq(id.raw()))
+                .filter(holds.and(dsl::plan_id.is_not_null())),
             OperationOf::Rollout(id) => all.filter(dsl::cluster_id.eq(id.raw())).filter(holds),
             OperationOf::Draft(id) => all
                 .filter(dsl::draft_id.eq(id.raw()))

@@ -162,7 +162,7 @@ const DRIFT_READS: &str = "
        AND greatest(o.created_at, r.started_at) <= $1
        AND NOT EXISTS (
            SELECT FROM operation h
-            WHERE h.machine_id = m.id AND NOT h.retired
+            WHERE h.machine_id = m.id AND h.plan_id IS NOT NULL AND NOT h.retired
               AND h.state IN ('committed', 'sending', 'verifying', 'staged', 'unresolved'))
      ORDER BY last, m.id
      LIMIT $2";

@@ -210,6 +210,7 @@ impl<M: Access> ReleaseReads for PgRows<M> {
         use operation::dsl;
         let query = dsl::operation
             .filter(dsl::cluster_id.eq(cluster.to_string()))
+            .filter(dsl::machine_id.is_not_null())
             .filter(dsl::state.eq_any(HOLDING))
             .order(dsl::id)
             .select((dsl::machine_id.assume_not_null(), dsl::id));

@@ -269,7 +269,7 @@ entries! {
         from: Option<DecisionState>,
         to: DecisionState,
         run: Option<OperationId>,
-    };
+    } of *run;
 }
 
 #[cfg(test)]

@@ -12,12 +12,12 @@ use crate::json::{BodyError, Checked};
 use crate::routes::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER, Parameter, endpoints};
 use crate::value::{Text, Timestamp, Whole, form};
 use bronzeward_words::id::{
-    AttemptId, DraftId, EpochId, IngestionId, MachineId, ObservationId, OperationId, PlanId,
-    ReleaseId,
+    AttemptId, DecisionId, DraftId, EpochId, IngestionId, MachineId, ObservationId, OperationId,
+    PlanId, ReleaseId,
 };
 
-/// What an operation is about: a draft revision and its ingestion, or a plan and
-/// its machine.
+/// What an operation is about: a draft revision and its ingestion, a plan and
+/// its machine, or a decision and the machine that its vertex may be.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct OperationSubject {
@@ -31,6 +31,8 @@ pub struct OperationSubject {
     pub plan: Option<PlanId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub machine: Option<MachineId>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub decision: Option<DecisionId>,
 }
 
 /// What it produced: a release, a draft, an applied release, an adoption.

@@ -1,5 +1,7 @@
 //! Operations and their events.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bronzeward_api::bodies::common::{By, Controller};
 use bronzeward_api::bodies::operation::{
     AccountingBasis, Adoption, Attempt as WireAttempt, AttemptResponse, Operation, OperationResult,
@@ -10,13 +12,14 @@ use bronzeward_api::routes;
 use bronzeward_core::operation::attempt::Attempt;
 use bronzeward_core::problem::{Member, Problem};
 use bronzeward_engine::ports::store::{
-    EntryRow, List, OperationExtras, OperationFilter, OperationReads, Paged, Read,
+    EntryRow, List, OperationExtras, OperationFilter, Paged, Read, RunFilter, StoreError,
+    StoreReads,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_engine::world::World;
-use bronzeward_words::TimelineKind;
 use bronzeward_words::id::{Id, OperationId};
+use bronzeward_words::{OperationKind, TimelineKind};
 
 use super::wire;
 use crate::call::{Call, closing, missing};
@@ -99,7 +102,7 @@ fn outcome(entry: &EntryRow) -> Result<OperationResult, Refused> {
 
 pub(super) fn body(row: &OperationRow, beside: &OperationExtras) -> Result<Operation, Refused> {
     let is_job = row.draft.is_some();
-    // A job counts its events in its row; a plan's operation has its machine's entries.
+    // A job counts its events in its row; any other operation has its machine's entries.
     let last_event = match beside.last_entry {
         Some(number) => Some(number),
         None => is_job.then_some(row.last_event),
@@ -143,6 +146,7 @@ pub(super) fn body(row: &OperationRow, beside: &OperationExtras) -> Result<Opera
             ingestion: row.claim,
             plan: row.plan,
             machine: if is_job { None } else { row.machine },
+            decision: beside.decision,
         },
         created_by,
         created_at: wire::time(row.created_at),
@@ -152,9 +156,22 @@ pub(super) fn body(row: &OperationRow, beside: &OperationExtras) -> Result<Opera
     })
 }
 
-/// The identifier of a plan's operation; a job has nothing beside its row.
-fn of_a_plan(row: &OperationRow) -> Option<OperationId> {
-    row.plan.map(|_| row.id)
+/// What is recorded beside these rows. A job has nothing there.
+async fn beside<S: StoreReads>(
+    rows: &mut S,
+    of: &[OperationRow],
+) -> Result<BTreeMap<OperationId, OperationExtras>, StoreError> {
+    let others = of.iter().filter(|row| row.draft.is_none());
+    let others: Vec<OperationId> = others.map(|row| row.id).collect();
+    let mut extras = rows.operation_extras(&others).await?;
+    let runs = of.iter().filter(|row| row.kind == OperationKind::Action);
+    let runs: BTreeSet<OperationId> = runs.map(|row| row.id).collect();
+    if !runs.is_empty() {
+        for run in rows.find(&RunFilter::Named(runs)).await? {
+            extras.entry(run.id).or_default().decision = Some(run.decision);
+        }
+    }
+    Ok(extras)
 }
 
 pub async fn list<W: World>(
@@ -173,8 +190,7 @@ pub async fn list<W: World>(
     let page = call.page(&scope)?;
     let found = async {
         let paged = snapshot.list(&filter, &page).await?;
-        let of_plans: Vec<OperationId> = paged.items.iter().filter_map(of_a_plan).collect();
-        let extras = snapshot.operation_extras(&of_plans).await?;
+        let extras = beside(&mut snapshot, &paged.items).await?;
         Ok((paged, extras))
     }
     .await;
@@ -201,8 +217,7 @@ pub async fn read<W: World>(
         let Some(row) = snapshot.read(id).await? else {
             return Ok(None);
         };
-        let of_plans: Vec<OperationId> = of_a_plan(&row).into_iter().collect();
-        let extras = snapshot.operation_extras(&of_plans).await?;
+        let extras = beside(&mut snapshot, std::slice::from_ref(&row)).await?;
         Ok(Some((row, extras)))
     }
     .await;

@@ -171,6 +171,7 @@ impl<M: Access> OperationReads for PgRows<M> {
         use timeline_event::dsl;
         let held = operation::table
             .filter(operation::machine_id.eq(of.to_string()))
+            .filter(operation::plan_id.is_not_null())
             .filter(operation::state.eq_any(HOLDING))
             .filter(operation::retired.eq(false));
         // One that holds nothing any more ended by an entry since, or ended before.

@@ -147,7 +147,7 @@ pub(super) async fn write(
 ) -> Result<(), StoreError> {
     let decision = &after.decision;
     if let Some(run) = &after.run {
-        write_run(rows, before.and_then(|old| old.run.as_ref()), run).await?;
+        write_run(rows, mover, before.and_then(|old| old.run.as_ref()), run).await?;
         if run.outcome.is_some() && decision.closed_at.is_some() {
             rows.set(RunNamed(run.id), ProofBody(None)).await?;
         }
@@ -175,13 +175,18 @@ pub(super) async fn write(
 
 async fn write_run(
     rows: &mut impl StoreTx,
+    mover: &Mover,
     before: Option<&Run>,
     run: &Run,
 ) -> Result<(), StoreError> {
     let operation = OperationRow::of_run(run);
     let Some(before) = before else {
-        if let Some(operation) = &operation {
-            rows.insert(operation).await?;
+        if let Some(mut operation) = operation {
+            let By::Signed(runner) = mover.by else {
+                return Err(StoreError::Fault);
+            };
+            operation.created_by = Some(runner);
+            rows.insert(&operation).await?;
         }
         return rows.insert(run).await;
     };

@@ -22,7 +22,7 @@ use crate::world::World;
 const AT_ONCE: u16 = 32;
 
 impl<W: World> Controller<W> {
-    /// The machines to read now: with an Applied, held by no operation, and due.
+    /// The machines to read now: with an Applied, held by no plan's operation, and due.
     pub(crate) async fn unread_for_drift<S: Snapshot>(
         &self,
         snapshot: &mut S,

@@ -14,6 +14,7 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::recovery::{Installation, StartMode};
 use bronzeward_core::time::{DbTime, Span};
 use bronzeward_words::id::{EpochId, MachineId};
+use bronzeward_words::rules::{Rule, Rules};
 
 use super::{Controller, Stop};
 use crate::machine::sighting::installed_again;
@@ -99,10 +100,14 @@ impl<W: World> Controller<W> {
             true => BTreeMap::new(),
             false => snapshot.control_plane_plans(now).await?,
         };
-        let operations = snapshot.find(&Unended::OfPlans).await?;
+        let holders = snapshot.find(&Unended::Holding).await?.into_iter();
+        let (operations, runs): (Vec<_>, Vec<_>) = holders.partition(|row| row.plan.is_some());
+        let rules = self.parts.db.rules();
         for row in approved {
             let bound = row.plan.binding();
-            if operations.iter().any(|holder| waits_unread(bound, holder)) {
+            if operations.iter().any(|holder| waits_unread(bound, holder))
+                || runs.iter().any(|run| waits_for_run(&rules, bound, run))
+            {
                 continue;
             }
             let stage = Stage::Commitment {
@@ -306,6 +311,14 @@ fn waits_unread(bound: &Binding, holder: &OperationRow) -> bool {
     let long = holder.state == OperationState::Staged.as_str();
     let sends = bound.deadlines().is_some();
     sends && holder.cluster == bound.cluster && (long || bound.delivery.control_plane)
+}
+
+/// Whether a plan's commitment would be refused for a run. That may last for hours, so no node is
+/// read for the plan meanwhile.
+fn waits_for_run(rules: &impl Rules, bound: &Binding, run: &OperationRow) -> bool {
+    let slot_taken = bound.terms.kind().sends() && run.cluster == bound.cluster;
+    !rules.holds(Rule::ScopeFree, run.machine != Some(bound.machine))
+        || !rules.holds(Rule::RolloutFree, !slot_taken)
 }
 
 const fn unread(_: StoreError) -> Stop {

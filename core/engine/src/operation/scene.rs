@@ -20,6 +20,7 @@ use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::recovery::scope::Scope;
 use bronzeward_core::time::DbTime;
+use bronzeward_words::OperationKind;
 use bronzeward_words::id::HeadId;
 use bronzeward_words::id::{ClusterId, MachineId, OperationId, PlanId};
 use bronzeward_words::rules::{Rule, Rules};
@@ -206,6 +207,16 @@ pub(crate) async fn hold_machine_of<R: Rules, T: StoreTx>(
     operation: OperationId,
 ) -> Result<(Tx<T, Machines>, MachineRow), Abort<Problem>> {
     let row = tx.peek().read(operation).await?;
+    if row
+        .as_ref()
+        .is_some_and(|row| row.kind == OperationKind::Action)
+    {
+        let words = "The operation is the run of a decision: no server carries it out, and only a \
+                     verification read ends it.";
+        return Err(Problem::conflict(words)
+            .naming("operation", operation)
+            .into());
+    }
     let machine = row.and_then(|row| row.machine.filter(|_| row.plan.is_some()));
     let machine = machine.ok_or_else(no_operation)?;
     let (tx, machine) = tx.hold_machine(rules, machine).await?;

@@ -31,7 +31,7 @@ impl Scene {
         Ok(Self {
             installation,
             entered: entry.map(|entry| entry.decided.at),
-            open: snapshot.find(&Unended::OfPlans).await?,
+            open: snapshot.find(&Unended::Holding).await?,
         })
     }
 

@@ -91,7 +91,7 @@ impl<W: World> Requests<'_, W> {
             let entry = entry.ok_or_else(outside_recovery)?;
             let mut holders = BTreeMap::new();
             for machine in &ids {
-                if let Some(held) = tx.peek().read(OperationOf::Scope(*machine)).await? {
+                if let Some(held) = tx.peek().read(OperationOf::PlanOn(*machine)).await? {
                     holders.insert(*machine, held);
                 }
             }

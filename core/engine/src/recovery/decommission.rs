@@ -36,7 +36,8 @@ pub struct Decommissioned {
 
 impl<W: World> Requests<'_, W> {
     /// Writes a machine off, on an observation that did not show it and none since that did.
-    /// Its operation is taken from its owner and stays `unresolved`, and holds nothing.
+    /// Its operation holds nothing from then on. A plan's is taken from its owner and stays
+    /// `unresolved`; a run's goes on following its run.
     pub(crate) async fn decommission(
         &self,
         admitted: &Admitted,
@@ -80,7 +81,7 @@ impl<W: World> Requests<'_, W> {
                 replaced_by,
             };
             let (revision, entry) = acting.append(of, acting.entry(&data)).await?;
-            if let Some(operation) = held.first() {
+            if let Some(operation) = held.iter().find(|row| row.plan.is_some()) {
                 take_over_by_act(db, &mut acting, operation, &reason, revision).await?;
             }
             let decided = acting.decided.clone();

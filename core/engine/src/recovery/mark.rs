@@ -50,7 +50,7 @@ impl<W: World> Requests<'_, W> {
             let tx = standing_actor(&rules, tx, admitted).await?;
             // An operation of this machine begins, ends and moves under its lock only.
             let mut open = tx.open();
-            let holder = open.rows().read(OperationOf::Scope(of)).await?;
+            let holder = open.rows().read(OperationOf::PlanOn(of)).await?;
             let accounted = open
                 .rows()
                 .read(ScopeAccountingOf(of, installation.epoch))

@@ -2,7 +2,8 @@
 //! machines.
 //!
 //! What a scope may become is in core's `recovery/scope.rs`. Nothing is matched across a restore
-//! by its identifier.
+//! by its identifier. A run is passed over: it sends no configuration, and goes on holding its
+//! machine whatever recovery makes of that.
 
 mod accounting;
 mod decommission;

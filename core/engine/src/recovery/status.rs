@@ -89,7 +89,7 @@ async fn lack<S: StoreReads>(
         ScopeState::Normal | ScopeState::Released { .. } | ScopeState::Retired => None,
         ScopeState::PreRestoreUnaccounted => Some(accounting(rows, entry, settle, machine).await?),
         ScopeState::Unresolved | ScopeState::Blocked => {
-            match rows.read(OperationOf::Scope(machine)).await? {
+            match rows.read(OperationOf::PlanOn(machine)).await? {
                 Some(operation) => Some(Lack::Operation(operation)),
                 None => {
                     let mark = rows.read(LastMark(machine)).await?.filter(of_epoch);
@@ -116,7 +116,7 @@ async fn accounting<S: StoreReads>(
         return Ok(unknown);
     };
     let mut settling = entry.request.stopped_at + settle.longest_transport;
-    if let Some(operation) = rows.read(OperationOf::Scope(machine)).await? {
+    if let Some(operation) = rows.read(OperationOf::PlanOn(machine)).await? {
         let attempts = rows.find(&AttemptsOf(operation)).await?;
         for attempt in attempts.iter().filter(|one| one.accounted_at().is_none()) {
             let moved = rows

@@ -14,7 +14,6 @@ use bronzeward_words::id::{ActId, MachineId};
 use crate::change::watched;
 use crate::pg::session::Session;
 use crate::pg::{Eye, Row, Tables};
-use crate::store::execution::holds;
 use crate::store::kept::{Out, inserted, kept};
 use crate::store::page::owned;
 
@@ -140,9 +139,10 @@ pub(super) fn due(tables: &Tables, eye: Eye, before: DbTime, limit: u16) -> Vec<
             .map(|one| one.started_at)
             .max();
         let last = read.map_or(made, |read| read.max(made));
-        let held = rows.operations.values(eye).any(|one| {
-            one.row.machine == Some(machine.id) && !one.retired && holds(&one.row.state)
-        });
+        let held = rows
+            .operations
+            .values(eye)
+            .any(|one| one.carries_plan_on(machine.id));
         let there = machine.scope != ScopeState::Retired && !held && last <= before;
         there.then_some(DriftRead {
             machine: machine.id,

@@ -11,7 +11,7 @@ use bronzeward_engine::ports::store::{
 };
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::OperationKind::{self, Action, Adopt, Ingest, Publish};
-use bronzeward_words::id::{DraftId, OperationId};
+use bronzeward_words::id::{DraftId, MachineId, OperationId};
 
 use crate::change::watched;
 use crate::pg::session::Session;
@@ -68,6 +68,7 @@ fn has_its_state(row: &OperationRow) -> bool {
         Publish => matches!(state, "queued" | "running" | "succeeded" | "failed"),
         Ingest => matches!(state, "running" | "succeeded" | "failed"),
         Adopt => state == "completed",
+        Action if matches!(state, "staged" | "rejected") => false,
         _ => holds(state) || matches!(state, "completed" | "rejected" | "failed" | "cancelled"),
     }
 }
@@ -83,6 +84,10 @@ fn has_its_outcome(row: &OperationRow) -> bool {
 impl Operation {
     pub fn holds_scope(&self) -> bool {
         holds(&self.row.state) && !self.retired
+    }
+
+    pub fn carries_plan_on(&self, machine: MachineId) -> bool {
+        self.holds_scope() && self.row.plan.is_some() && self.row.machine == Some(machine)
     }
 
     /// The draft revision of a job of this kind that has not ended.
@@ -107,7 +112,7 @@ impl Read<OperationOf, OperationId> for Session {
         let what = match of {
             OperationOf::Plan(_) => "read a plan's operation",
             OperationOf::Claim(_) => "read a claim's operation",
-            OperationOf::Scope(_) => "read scope holder",
+            OperationOf::Scope(_) | OperationOf::PlanOn(_) => "read scope holder",
             OperationOf::Rollout(_) => "read rollout holder",
             OperationOf::Draft(_) => "read active publication",
             OperationOf::Queue => "look for a publication",
@@ -125,6 +130,7 @@ impl Read<OperationOf, OperationId> for Session {
                 OperationOf::Scope(id) => {
                     all.find(|it| it.row.machine == Some(id) && it.holds_scope())
                 }
+                OperationOf::PlanOn(id) => all.find(|it| it.carries_plan_on(id)),
                 OperationOf::Rollout(id) => all.find(|it| it.row.cluster == id && it.holds_scope()),
                 OperationOf::Draft(id) => all
                     .filter(|it| it.active(Publish).is_some_and(|(draft, _)| draft == id))

@@ -212,9 +212,7 @@ impl OperationReads for Session {
     async fn scope_held_since(&mut self, of: MachineId, since: TimelineRevision) -> Out<bool> {
         self.query("read holders since", |tables, eye| {
             let mut operations = tables.execution.operations.values(eye);
-            let held = operations.any(|one| {
-                one.row.machine == Some(of) && !one.retired && super::holds(&one.row.state)
-            });
+            let held = operations.any(|one| one.carries_plan_on(of));
             let timelines = &tables.execution.timelines;
             let mut entries = owned(timelines, eye, of, since.0, i64::MAX);
             // One that holds nothing any more ended by an entry since, or ended before.

@@ -132,7 +132,8 @@ impl OperationRow {
     }
 
     /// A run's, where its vertex is a machine or a cluster. It has no plan and no owner, and the
-    /// indexes of scope and rollout refuse it as they do a commitment's.
+    /// indexes of scope and rollout refuse it as they do a commitment's. Whoever inserts it names
+    /// the runner in `created_by`.
     pub fn of_run(run: &Run) -> Option<Self> {
         let subject = &run.terms.subject;
         Some(Self {
@@ -151,6 +152,8 @@ pub enum OperationOf {
     Claim(IngestionId),
     /// The machine's that is in a holding state and not retired.
     Scope(MachineId),
+    /// The same, unless it is a run's.
+    PlanOn(MachineId),
     /// The cluster's that is in a holding state and not retired.
     Rollout(ClusterId),
     /// The publication that is queued or runs, at any revision of the draft.

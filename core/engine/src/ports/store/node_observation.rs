@@ -34,7 +34,7 @@ pub enum LastObservation {
 }
 
 pub trait ObservationReads {
-    /// The machines with an Applied, not retired, that no operation holds, whose
+    /// The machines with an Applied, not retired, that no plan's operation holds, whose
     /// [`DriftRead::last`] is `before` or earlier: the earliest first, at most `limit`.
     fn drift_reads(&mut self, before: DbTime, limit: u16) -> impl Reply<Vec<DriftRead>>;
 

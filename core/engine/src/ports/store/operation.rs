@@ -14,7 +14,9 @@ use bronzeward_core::release::TransitKey;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::{ActId, AttemptId, EpochId, MachineId, ObservationId, OperationId};
+use bronzeward_words::id::{
+    ActId, AttemptId, DecisionId, EpochId, MachineId, ObservationId, OperationId,
+};
 
 use crate::ports::store::{EntryRow, Reply};
 
@@ -28,7 +30,7 @@ pub struct Marks {
     pub outdating: TimelineRevision,
 }
 
-/// What is recorded of a plan's operation beside its row.
+/// What is recorded of a plan's or a run's operation beside its row.
 #[derive(Clone, Debug, Default)]
 pub struct OperationExtras {
     /// In the order they were recorded, each with its answer and its accounting.
@@ -37,6 +39,8 @@ pub struct OperationExtras {
     pub outcome: Option<EntryRow>,
     /// The number of its latest entry, as its events count: the machine's revision.
     pub last_entry: Option<i64>,
+    /// Of a run. Whoever shows one reads it from there.
+    pub decision: Option<DecisionId>,
 }
 
 /// The latest operation of a machine that has an attempt accounted by decision.
@@ -63,7 +67,7 @@ pub struct NewAccounting {
 }
 
 pub trait OperationReads {
-    /// What is beside each of these plan operations; one without any has no place in it. As
+    /// What is beside each of these operations; one without any has no place in it. As
     /// many statements for a page as for one operation.
     fn operation_extras(
         &mut self,
@@ -72,7 +76,7 @@ pub trait OperationReads {
 
     fn operation_marks(&mut self, operation: OperationId) -> impl Reply<Marks>;
 
-    /// Whether an operation holds the machine's scope, or held or took it at or after this
+    /// Whether a plan's operation holds the machine's scope, or held or took it at or after this
     /// revision. One that ended since has an entry since.
     fn scope_held_since(
         &mut self,

@@ -6,6 +6,7 @@
 mod answer;
 mod brings;
 mod call;
+pub mod deciding;
 mod error;
 pub mod leaves;
 mod raw;

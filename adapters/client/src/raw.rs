@@ -3,9 +3,10 @@
 
 use std::time::Duration;
 
+use bronzeward_api::bodies::observed::VERIFICATION_HEADER;
 use bronzeward_api::routes::{Endpoint, ListOperationEvents};
-use bronzeward_words::id::OperationId;
-use reqwest::header::ACCEPT;
+use bronzeward_words::id::{OperationId, VerificationId};
+use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use reqwest::{Method, Response};
 use serde_json::Value;
 
@@ -42,6 +43,29 @@ impl Client {
             request = request.json(body);
         }
         let (status, headers, body) = self.arrived(method.as_str(), request).await?;
+        read(status, &headers, &body)
+    }
+
+    /// Posts JSON as it is written to a path that takes no key. Read and written again, an input
+    /// would lose digits and repeated members.
+    pub async fn post_text(
+        &self,
+        path: &str,
+        json: &str,
+        expected_epoch: Option<&str>,
+        reading: Option<VerificationId>,
+    ) -> Result<Answer<Value>, ClientError> {
+        let mut request = self
+            .signed(self.http.post(self.address(path)))?
+            .header(CONTENT_TYPE, "application/json")
+            .body(json.to_owned());
+        if let Some(epoch) = expected_epoch {
+            request = request.header("Bronzeward-Expected-Epoch", header(epoch)?);
+        }
+        if let Some(reading) = reading {
+            request = request.header(VERIFICATION_HEADER, reading.as_str());
+        }
+        let (status, headers, body) = self.arrived("POST", request).await?;
         read(status, &headers, &body)
     }
 

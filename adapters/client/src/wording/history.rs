@@ -1,10 +1,12 @@
 //! What happened, in a line each: entries of a timeline, events of an operation, and acts.
 
 use bronzeward_api::bodies::timeline::{Event, TimelineEntry};
+use bronzeward_words::observed::DecisionState;
 use bronzeward_words::{EventKind, JobEventKind, OperationState, Purpose, TimelineKind as Kind};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
+use super::observed::decision_state;
 use super::problems::told;
 use super::{operation_state, purpose, recovery_state, unread};
 
@@ -97,10 +99,27 @@ fn happened(kind: Kind, data: &Value) -> String {
         }
         Kind::ScopeRelease => "released from recovery",
         Kind::Continuation => "the rest of the release goes on",
-        Kind::Decision => return format!("{}: {}", of("action"), of("to")),
+        Kind::Decision => return format!("decision of {}: {}", of("action"), moved(data)),
         Kind::Decommission => "decommissioned",
     };
     fixed.to_owned()
+}
+
+fn moved(data: &Value) -> &'static str {
+    use DecisionState as Is;
+    let state = |member: &str| data[member].as_str().and_then(Is::parse);
+    match (state("from"), state("to")) {
+        (None, Some(Is::AwaitingApproval)) => "a difference waits for approval",
+        (None, Some(Is::Approved)) => "a difference is approved automatically",
+        (Some(Is::AwaitingApproval), Some(Is::AwaitingApproval)) => "its values or terms changed",
+        (Some(_), Some(Is::AwaitingApproval)) => "its approval no longer counts",
+        (Some(Is::Queued), Some(Is::Approved)) => "its run was given back, and nothing was done",
+        (Some(Is::Finalized), Some(Is::Finalized)) => "its run holds nothing any more",
+        (_, Some(Is::Possible)) => "its run started",
+        (_, Some(Is::Finalized)) => "the end of its run was verified",
+        (_, Some(Is::ClosedAndRearmed)) => "closed, since all is as wanted",
+        (_, to) => to.map_or("goes on", decision_state),
+    }
 }
 
 fn reading(data: &Value) -> String {
@@ -170,6 +189,15 @@ pub fn act(action: &str) -> String {
         "attempt-accounted" => "settled a lost request",
         "operation-taken-over" => "took an operation over",
         "operation-resolved" => "closed an operation",
+        "modules-changed" => "brought modules in",
+        "decision-approved" => "approved a decision",
+        "decision-rejected" => "rejected a decision",
+        "observations-paused" => "paused decisions",
+        "observations-resumed" => "ended a pause of decisions",
+        "run-taken" => "took a run",
+        "run-started" => "started a run",
+        "run-ended" => "reported on a run's commands",
+        "read-taken" => "began to verify a run's end",
         "token-issued" => "issued an automation token",
         "token-rotated" => "rotated an automation token",
         "token-revoked" => "revoked an automation token",

@@ -5,6 +5,7 @@
 mod causes;
 mod changes;
 mod history;
+pub mod observed;
 mod problems;
 mod states;
 mod vocabulary;

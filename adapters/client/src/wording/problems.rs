@@ -4,7 +4,7 @@ use bronzeward_api::bodies::problem::Problem;
 use bronzeward_words::{PreflightCause, Role};
 use serde_json::Value;
 
-use super::{Advice, capital, cause, plain, somebody};
+use super::{Advice, capital, cause, observed, plain, somebody};
 
 /// What is said for a code where the problem itself says no more.
 #[derive(Clone, Copy, Debug)]
@@ -43,6 +43,9 @@ const DETAIL_ALONE: [&str; 10] = [
 pub fn problem(problem: &Problem) -> Advice {
     let code = problem.code().unwrap_or_default();
     let words = PROBLEMS.iter().find(|words| words.code == code);
+    if let Some(advice) = words.and_then(|words| observed::refusal(problem, words)) {
+        return advice;
+    }
     let general = words.map_or_else(|| format!("{}.", problem.title), |words| words.why.into());
     let mut why = match problem.detail.as_deref().map(plain) {
         Some(detail) if DETAIL_ALONE.contains(&code) => detail,
@@ -116,7 +119,7 @@ pub const PROBLEMS: &[ProblemWords] = &[
     },
     ProblemWords {
         code: "cursor-invalid",
-        why: "The list cannot go on from there, as after a restore.",
+        why: "The list cannot go on from there: it has changed, or was restored.",
         next: "Read the list again from its start.",
         command: None,
     },
@@ -199,6 +202,18 @@ pub const PROBLEMS: &[ProblemWords] = &[
         command: Some("bronzectl context accept-restore"),
     },
     ProblemWords {
+        code: "content-too-large",
+        why: "What was sent is larger than the server takes.",
+        next: "Send less: leave out what no normaliser reads, or post it in parts.",
+        command: None,
+    },
+    ProblemWords {
+        code: "unsupported-media-type",
+        why: "What was sent is not plain JSON.",
+        next: "Send it as application/json, without compression.",
+        command: None,
+    },
+    ProblemWords {
         code: "validation-failed",
         why: "A rule refuses what was sent.",
         next: "Correct what is named, then try again.",
@@ -221,6 +236,12 @@ pub const PROBLEMS: &[ProblemWords] = &[
         why: "The request has no key by which a repetition is recognised.",
         next: "Send it with an Idempotency-Key.",
         command: None,
+    },
+    ProblemWords {
+        code: "too-many-requests",
+        why: "The server takes no further input at the moment.",
+        next: "Send the same input again later.",
+        command: Some("bronzectl collection list"),
     },
     ProblemWords {
         code: "internal-error",

@@ -1,6 +1,7 @@
 //! States and kinds, each in a few words.
 
 use bronzeward_api::bodies::machine::{Machine, ScopeState};
+use bronzeward_api::bodies::operation::Operation;
 use bronzeward_api::bodies::plan::Plan;
 use bronzeward_words::{
     DriftCause, IngestionState, OperationKind, OperationState, PlanKind, PlanMode, PlanState,
@@ -65,6 +66,17 @@ pub const fn operation_state(state: OperationState) -> &'static str {
         OperationState::Cancelled => "closed",
         OperationState::Unresolved => "answer lost, or held",
         OperationState::Staged => "waits for a reboot",
+    }
+}
+
+/// The same for any kind: a run sends nothing, and no answer ends it.
+pub const fn progress(operation: &Operation) -> &'static str {
+    match (operation.kind, operation.state) {
+        (OperationKind::Action, OperationState::Committed) => "taken by a runner",
+        (OperationKind::Action, OperationState::Sending) => "may be at work",
+        (OperationKind::Action, OperationState::Unresolved) => "overdue",
+        (OperationKind::Action, OperationState::Cancelled) => "given back",
+        (_, state) => operation_state(state),
     }
 }
 

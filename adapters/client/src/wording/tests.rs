@@ -66,6 +66,13 @@ fn a_refusal_says_all_that_it_names_as_text() {
     );
     let forbidden = refused("forbidden", json!({"roles": ["author", "publisher"]}));
     assert_eq!(forbidden.next, "Ask an author or a publisher.");
+    let changed = json!({"detail": "Its terms.", "conflicts": ["revision", "paused"]});
+    assert_eq!(
+        refused("conflict", changed).why,
+        "It has changed since it was shown; its action is paused."
+    );
+    let unavailable = refused("dependency-unavailable", json!({"reason": "evaluator"}));
+    assert_eq!(unavailable.command.unwrap(), "bronzectl modules put DIR");
     assert_eq!(refused("of-a-newer-server", json!({})).why, "A title.");
 }
 

@@ -151,9 +151,12 @@ impl Out {
 
     /// One record. Empty fields are left out.
     pub fn record(&self, body: &Value, fields: &[(&str, String)]) {
-        if self.data(body) {
-            return;
+        if !self.data(body) {
+            self.fields(fields);
         }
+    }
+
+    pub fn fields(&self, fields: &[(&str, String)]) {
         let fields = fields.iter().filter(|(_, text)| !text.is_empty());
         let width = fields
             .clone()

@@ -81,6 +81,21 @@ reach! {
     "operation close": ResolveOperation;
     "drift accept": StartIngestion;
     "drift put-back": CreatePlan;
+    "modules put": CreateObservationConfiguration;
+    "modules check": CreateObservationConfiguration;
+    "modules list": ListObservationConfigurations;
+    "modules show": ReadObservationConfiguration;
+    "input post": PostObservationInput;
+    "collection list": ListObservedCollections;
+    "resource list": ListObservedResources;
+    "difference list": ListObservedDifferences;
+    "decision list": ListObservedDecisions;
+    "decision show": ListObservedDecisions;
+    "decision approve": ApproveDecision;
+    "decision reject": RejectDecision;
+    "decision pause": PauseObservations;
+    "decision resume": PauseObservations;
+    "decision verify": TakeVerificationRead;
     "recovery status": ReadRecovery;
     "recovery enter": EnterRecovery;
     "recovery settle": AccountScopes;
@@ -100,6 +115,9 @@ reach! {
     "context remove": ;
     "context accept-restore": ReadRecovery;
     "server": ReadServer, ReadOpenApi, Liveness, Readiness;
+    // Programs ask these: `bronzeward runner`, and whatever speaks GraphQL.
+    "api": QueryObservedState, ListObservationRuns, ReadObservationRun, TakeObservationRun,
+        StartObservationRun, EndObservationRun;
     "diff": CreateDraft, PreviewDraft, ReadPreview;
     "apply": PutDraftFragment, PublishDraft;
     "export": ReadFragmentRevision;
@@ -141,6 +159,7 @@ const fn is_reached(route: &Route) -> bool {
 /// Ends the help of each command below `path` with its roles.
 pub fn with_roles(command: Command, path: &str) -> Command {
     match REACH.iter().find(|(name, _)| *name == path) {
+        Some(_) if names_roles(&command) => command,
         Some((_, routes)) => {
             let before = command
                 .get_after_help()
@@ -153,6 +172,12 @@ pub fn with_roles(command: Command, path: &str) -> Command {
             with_roles(below, path.trim_start())
         }),
     }
+}
+
+/// Some commands need more or less than their routes say.
+fn names_roles(command: &Command) -> bool {
+    let help = command.get_after_help();
+    help.is_some_and(|help| help.to_string().starts_with("Roles: "))
 }
 
 fn roles(routes: &[&Route]) -> String {

@@ -48,11 +48,11 @@ enum Command {
     /// Make a folder from the patches of talhelper or topf
     #[command(subcommand)]
     Convert(Convert),
-    /// List the changes that wait for approval, or show one
+    /// List the changes and decisions that wait for approval, or show one
     Review(approve::Review),
     /// Show a change and approve its plans
     Approve(approve::Approve),
-    /// Wait until a release, a plan or an operation is carried out
+    /// Wait until a release, a plan, a decision or an operation is carried out
     Wait(common::Record),
     /// Show who did what
     Log(log::Log),
@@ -92,6 +92,24 @@ enum Command {
     /// Accept or put back what someone else has changed
     #[command(subcommand)]
     Drift(drift::Command),
+    /// Say how outside systems are read and put right
+    #[command(subcommand)]
+    Modules(observed::modules::Command),
+    /// Post reports of outside systems
+    #[command(subcommand)]
+    Input(observed::input::Command),
+    /// See which lists outside systems have reported
+    #[command(subcommand)]
+    Collection(observed::views::Collections),
+    /// See what outside systems have
+    #[command(subcommand)]
+    Resource(observed::views::Resources),
+    /// Compare what outside systems have with what is wanted
+    #[command(subcommand)]
+    Difference(observed::views::Differences),
+    /// Approve, reject or pause what puts outside systems right
+    #[command(subcommand)]
+    Decision(observed::decision::Command),
     /// Come back after a backup was restored
     #[command(subcommand)]
     Recovery(recovery::Command),
@@ -113,7 +131,9 @@ enum Command {
     /// Show the server's version and how its peers are
     Server(server::About),
     /// Send any request of the API, and print its answer
-    #[command(after_help = "Roles: those of the route.")]
+    #[command(
+        after_help = "Roles: those of the route. The requests of a runner take viewer, author or publisher, for automation that `runners` names."
+    )]
     Api(server::Api),
     /// Print the script that completes commands and names in a shell
     Completion(shell::Completion),
@@ -187,6 +207,12 @@ impl Command {
             Self::Approval(command) => command.run(s),
             Self::Operation(command) => command.run(s),
             Self::Drift(command) => command.run(s),
+            Self::Modules(command) => command.run(s),
+            Self::Input(command) => command.run(s),
+            Self::Collection(command) => command.run(s),
+            Self::Resource(command) => command.run(s),
+            Self::Difference(command) => command.run(s),
+            Self::Decision(command) => command.run(s),
             Self::Recovery(command) => command.run(s),
             Self::Dependency(command) => command.run(s),
             Self::Identity(command) => command.run(s),

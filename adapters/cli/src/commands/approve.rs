@@ -12,6 +12,7 @@ use bronzeward_words::{PlanState, WaitingCondition};
 use clap::{Args, Subcommand};
 
 use super::common::Reason;
+use super::observed::{self, Judged, decision};
 use super::{plan, release, shell};
 use crate::failure::{Done, Failure, Refusals, What};
 use crate::session::{Got, Session};
@@ -20,7 +21,7 @@ use crate::{change, follow};
 
 #[derive(Args)]
 pub struct Review {
-    /// A release, or plans with commas between them: identifiers, or their starts
+    /// A release, a decision, or plans with commas between them: identifiers, or their starts
     change: Option<String>,
     /// Only the plans of these machines
     #[arg(long, value_delimiter = ',', requires = "change", add = shell::machines())]
@@ -55,6 +56,9 @@ impl Review {
         let Some(given) = &self.change else {
             return waiting(s);
         };
+        if given.starts_with("dcn_") {
+            return decision::review(s, given);
+        }
         let mut plans = plan::of_change(s, given, &self.machine)?;
         let open = plans.iter().any(|plan| needs_approval(plan));
         match open {
@@ -127,13 +131,16 @@ fn waiting(s: &Session) -> Done {
             changes.entry(plan.release).or_default().push(plan);
         }
     }
+    let decisions = observed::waiting::for_approval(s)?;
     if s.out
         .items(changes.values().flatten().map(|plan| &plan.raw))
     {
         return Ok(());
     }
     let Some(first) = changes.keys().next() else {
-        s.out.note("Nothing waits for approval.");
+        if !decisions {
+            s.out.note("Nothing waits for approval.");
+        }
         return Ok(());
     };
     let mut rows = Vec::new();
@@ -171,6 +178,9 @@ pub struct Approve {
 impl Approve {
     pub fn run(self, s: &Session) -> Done {
         let given = self.review.change.as_deref().unwrap_or_default();
+        if given.starts_with("dcn_") {
+            return Judged::any_revision(given).approve(s, self.wait);
+        }
         let all = plan::of_change(s, given, &self.review.machine)?;
         let (mut plans, mut others): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|plan| needs_approval(plan));

@@ -15,6 +15,7 @@ pub mod importing;
 pub mod log;
 pub mod login;
 pub mod machine;
+pub mod observed;
 pub mod operation;
 pub mod plan;
 pub mod recovery;

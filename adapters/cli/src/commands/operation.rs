@@ -12,6 +12,7 @@ use bronzeward_words::{OperationKind, PlanState, TimelineKind};
 use clap::{Args, Subcommand};
 
 use super::common::{Confirmation, Listing, NEWEST, Reason, Record, Stated, rows};
+use super::observed::decision;
 use super::plan::{self, Only};
 use crate::failure::{Done, Failure, What};
 use crate::follow;
@@ -63,6 +64,7 @@ pub fn doing(s: &Session, operation: &Operation) -> String {
     let kind = wording::operation_kind(operation.kind);
     match (operation.subject.machine, operation.kind) {
         (Some(machine), OperationKind::ApplyConfig) => format!("{kind} to {}", s.called(machine)),
+        (Some(machine), OperationKind::Action) => format!("{kind} for {}", s.called(machine)),
         (Some(machine), _) => format!("{kind} {}", s.called(machine)),
         (None, _) => kind.to_owned(),
     }
@@ -113,7 +115,7 @@ impl Command {
                             Ok(vec![
                                 s.out.id(one.id),
                                 doing(s, one),
-                                wording::operation_state(one.state).into(),
+                                wording::progress(one).into(),
                                 value::time(&one.created_at),
                             ])
                         })
@@ -123,7 +125,7 @@ impl Command {
             Self::Show(given) => show(s, &find(s, &given)?)?,
             Self::Wait(given) => wait(s, &given)?,
             Self::TakeOver(decision) => {
-                let operation = find(s, &decision.operation)?;
+                let operation = find_sending(s, &decision.operation)?;
                 let generation = operation
                     .owner_generation
                     .and_then(Whole::new)
@@ -144,7 +146,7 @@ impl Command {
             }
             Self::Settle(settle) => settle.run(s).what("the request was not settled")?,
             Self::Close(decision) => {
-                let operation = find(s, &decision.operation)?;
+                let operation = find_sending(s, &decision.operation)?;
                 let body = ResolveOperation {
                     to: ResolutionState::Cancelled,
                     reason: decision.reason.given(s)?,
@@ -161,13 +163,25 @@ impl Command {
     }
 }
 
+/// One that a person may take over, settle or close.
+fn find_sending(s: &Session, given: &Record) -> Done<Got<Operation>> {
+    let operation = find(s, given)?;
+    match operation.subject.decision {
+        None => Ok(operation),
+        Some(its) => Err(Failure::new(
+            "It is the run of an action, which only a verification ends.",
+        )
+        .next(format!("bronzectl decision verify {its}"))),
+    }
+}
+
 fn show(s: &Session, operation: &Got<Operation>) -> Done {
     s.out.record(
         &operation.raw,
         &[
             ("Operation", operation.id.to_string()),
             ("What", doing(s, operation)),
-            ("State", wording::operation_state(operation.state).into()),
+            ("State", wording::progress(operation).into()),
             (
                 "Why",
                 joined(
@@ -178,6 +192,7 @@ fn show(s: &Session, operation: &Got<Operation>) -> Done {
                 ),
             ),
             ("Plan", joined(operation.subject.plan)),
+            ("Decision", joined(operation.subject.decision)),
             ("Draft", joined(operation.subject.draft)),
             (
                 "Started",
@@ -196,11 +211,17 @@ fn show(s: &Session, operation: &Got<Operation>) -> Done {
     Ok(())
 }
 
-/// Waits for an operation, a plan, or each machine's newest plan of a release.
+/// Waits for an operation, a plan, a decision, or each machine's newest plan of a release.
 pub fn wait(s: &Session, given: &Record) -> Done {
     let mut change = given.id.clone();
+    if change.starts_with("dcn_") {
+        return decision::wait(s, &decision::find(s, &change)?.body);
+    }
     if change.starts_with("op_") {
         let operation = find(s, given)?;
+        if let Some(its) = decision::of_run(s, &operation)? {
+            return decision::wait(s, &its);
+        }
         match operation.subject.plan {
             Some(plan) => change = plan.to_string(),
             None => return show(s, &follow::ended(s, operation.id)?),
@@ -271,7 +292,7 @@ pub struct Settle {
 
 impl Settle {
     fn run(self, s: &Session) -> Done {
-        let operation = find(s, &self.operation)?;
+        let operation = find_sending(s, &self.operation)?;
         let id = operation.id;
         let Some(attempt) = settling::lost(&operation).map(|attempt| attempt.id) else {
             s.out

@@ -85,12 +85,10 @@ pub struct Api {
 
 impl Api {
     pub fn run(self, s: &Session) -> Done {
-        let path = format!(
-            "/api/v1/{}",
-            self.path
-                .trim_start_matches('/')
-                .trim_start_matches("api/v1/")
-        );
+        let path = match self.path.trim_start_matches('/') {
+            "graphql" => routes::QueryObservedState.path(),
+            below => format!("/api/v1/{}", below.trim_start_matches("api/v1/")),
+        };
         let method: Method = self.method.parse().unwrap_or_default();
         let body = match &self.input {
             Some(file) => Some(serde_json::from_str(&value::file(file)?).map_err(|error| {
@@ -98,8 +96,11 @@ impl Api {
             })?),
             None => (method == Method::POST).then(|| json!({})),
         };
-        let answer = match method {
-            Method::GET => s.get(&path),
+        let answer = match (&method, &body) {
+            (&Method::GET, _) => s.get(&path),
+            (&Method::POST, Some(body)) if path.starts_with("/api/v1/observations/") => {
+                s.once(&path, body)
+            }
             _ => s.send(method, &path, self.if_match.as_deref(), body.as_ref(), true),
         };
         let answer = answer.inspect_err(|failure| {

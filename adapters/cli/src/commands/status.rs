@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use bronzeward_client::api::bodies::cluster::Cluster;
 use bronzeward_client::api::bodies::recovery::RecoveryMode;
 use bronzeward_client::api::routes;
+use bronzeward_client::deciding::UNDER_WAY;
 use bronzeward_client::wording::count;
 use clap::Args;
 use serde_json::json;
 
 use super::cluster::Named;
 use super::common::NEWEST;
+use super::observed::waiting::Decisions;
 use super::why;
 use crate::drafting::Drafting;
 use crate::failure::{Done, Exit, Failure};
@@ -31,11 +33,14 @@ type Waiting = BTreeMap<(&'static str, String), Vec<String>>;
 
 impl Status {
     pub fn run(self, s: &Session) -> Done {
-        let clusters = match self.named.name.as_ref().or(s.context.cluster.as_ref()) {
+        let chosen = self.named.name.as_ref().or(s.context.cluster.as_ref());
+        let clusters = match chosen {
             Some(name) => vec![s.cluster_named(Some(name))?],
             None => s.list(routes::ListClusters, &[("order", "oldest")])?,
         };
-        let warnings = warnings(s)?;
+        let only = chosen.and(clusters.first()).map(|cluster| cluster.id);
+        let decisions = Decisions::read(s, &UNDER_WAY, only)?;
+        let warnings = [warnings(s)?, decisions.warnings.clone()].concat();
         warnings.iter().for_each(|warning| s.out.warn(warning));
         if clusters.is_empty() {
             s.out.say("No cluster is recorded yet.");
@@ -44,14 +49,7 @@ impl Status {
         let mut all = Vec::new();
         for cluster in &clusters {
             for ((state, command), machines) in of(s, cluster)? {
-                let more = machines
-                    .len()
-                    .checked_sub(8)
-                    .filter(|more| *more > 0 && s.out.on_terminal());
-                let names = more.map_or(joined(&machines), |more| {
-                    format!("{} and {more} more", joined(&machines[..8]))
-                });
-                s.out.say(format!("  {state}: {names}\n      {command}"));
+                say(s, state, &machines, &command);
                 all.push(json!({ "cluster": cluster.name, "state": state, "machines": machines, "command": command }));
             }
             if let Some(own) = Drafting::current(s, cluster.id)? {
@@ -62,6 +60,13 @@ impl Status {
                 ));
             }
         }
+        for (at, (state, names, command)) in decisions.by_state(s).into_iter().enumerate() {
+            if at == 0 {
+                s.out.heading("Decisions about outside systems");
+            }
+            say(s, state, &names, &command);
+            all.push(json!({ "cluster": null, "state": state, "machines": [], "decisionsFor": names, "command": command }));
+        }
         s.out.data(&json!({ "waiting": all, "warnings": warnings }));
         match all.is_empty() && warnings.is_empty() {
             true if !clusters.is_empty() => s.out.say("Nothing waits."),
@@ -70,6 +75,17 @@ impl Status {
         }
         Ok(())
     }
+}
+
+fn say(s: &Session, state: &str, names: &[String], command: &str) {
+    let more = names
+        .len()
+        .checked_sub(8)
+        .filter(|more| *more > 0 && s.out.on_terminal());
+    let names = more.map_or(joined(names), |more| {
+        format!("{} and {more} more", joined(&names[..8]))
+    });
+    s.out.say(format!("  {state}: {names}\n      {command}"));
 }
 
 fn warnings(s: &Session) -> Done<Vec<String>> {

@@ -11,6 +11,7 @@ use serde_json::json;
 
 use super::common::NEWEST;
 use super::machine::state;
+use super::observed;
 use crate::drafting::Drafting;
 use crate::failure::{Done, labelled};
 use crate::planning::{behind, is_open};
@@ -154,6 +155,7 @@ pub fn run(s: &Session, machine: &Got<Machine>) -> Done {
         &[("machine", machine.id.as_str()), NEWEST],
     )?;
     let standing = standing(s, machine, &plans)?.filter(|_| !s.decommissioned(machine));
+    let decisions = observed::waiting::about(s, machine.id)?;
     let Some(Standing {
         state,
         mut advice,
@@ -164,15 +166,17 @@ pub fn run(s: &Session, machine: &Got<Machine>) -> Done {
         s.out.done(
             &json!({ "machine": machine.id, "waitingFor": null }),
             format!(
-                "{}: {}. Nothing waits.\n{}",
+                "{}: {}.{}\n{}",
                 name(machine),
                 state(s, machine)?,
+                joined(decisions.is_empty().then_some(" Nothing waits.")),
                 labelled("seen", &seen(machine))
             ),
         );
+        decisions.iter().for_each(|line| s.out.say(line));
         return Ok(());
     };
-    let mut lines = vec![("why", advice.why.clone())];
+    let mut lines = Vec::new();
     if let Some(waits) = &waits {
         lines.push((
             "since",
@@ -193,6 +197,7 @@ pub fn run(s: &Session, machine: &Got<Machine>) -> Done {
             ));
         }
     }
+    lines.insert(0, ("why", advice.why.clone()));
     let mut command = s.with_names(&joined(&advice.command));
     if !command.contains('_') {
         command += &s.naming(machine.cluster);
@@ -219,13 +224,19 @@ pub fn run(s: &Session, machine: &Got<Machine>) -> Done {
     for (label, text) in lines.iter().filter(|(_, text)| !text.is_empty()) {
         s.out.say(labelled(label, text));
     }
+    decisions.iter().for_each(|line| s.out.say(line));
     Ok(())
 }
 
 /// What the operation in the way is doing. Only a lost request can be settled.
 fn holder(s: &Session, operation: &Operation, advice: &mut Advice) -> Done<String> {
     let machine = joined(operation.subject.machine.map(|machine| s.called(machine)));
-    if operation.state == OperationState::Unresolved {
+    if let Some(decision) = observed::decision::of_run(s, operation)? {
+        *advice = wording::observed::standing(&decision).advice;
+        advice.why = format!("An action of a module holds it. {}", advice.why);
+        let look = format!("bronzectl decision show {}", decision.id);
+        advice.command.get_or_insert(look);
+    } else if operation.state == OperationState::Unresolved {
         if let Some(attempt) = settling::lost(operation) {
             let from = super::operation::evidence(s, operation, attempt.id)?
                 .err()
@@ -243,10 +254,11 @@ fn holder(s: &Session, operation: &Operation, advice: &mut Advice) -> Done<Strin
         next.clone_into(&mut advice.next);
         advice.command = Some(format!("bronzectl operation {verb} {}", operation.id));
     }
-    Ok(format!(
-        "{machine}: {}",
-        wording::operation_state(operation.state)
-    ))
+    let holder = operation
+        .subject
+        .machine
+        .map_or("the cluster", |_| &machine);
+    Ok(format!("{holder}: {}", wording::progress(operation)))
 }
 
 fn frozen(s: &Session, machine: &Machine) -> String {

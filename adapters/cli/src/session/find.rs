@@ -21,11 +21,11 @@ pub fn name(machine: &Machine) -> String {
 }
 
 /// Names have no underscore, so none is taken for the start of an identifier.
-fn begins(id: &str, given: &str) -> bool {
+pub fn begins(id: &str, given: &str) -> bool {
     given.contains('_') && id.starts_with(given.trim_end_matches('…'))
 }
 
-fn one<T>(noun: &str, mut found: Vec<T>, describe: impl Fn(&T) -> String) -> Done<T> {
+pub fn one<T>(noun: &str, mut found: Vec<T>, describe: impl Fn(&T) -> String) -> Done<T> {
     if found.len() > 1 {
         let candidates: Vec<_> = found.iter().take(20).map(describe).collect();
         return Err(Failure::new(format!(

@@ -2,6 +2,7 @@
 
 mod ask;
 mod find;
+mod observed;
 mod request;
 pub mod tokens;
 
@@ -16,7 +17,7 @@ use clap::{Args, ColorChoice};
 use reqwest::{Certificate, Url};
 use tokio::runtime::{Builder, Runtime};
 
-pub use find::name;
+pub use find::{begins, name, one};
 pub use request::Got;
 
 use crate::failure::{Done, Exit, Failure};
@@ -118,6 +119,8 @@ pub struct Session {
     key: String,
     /// How often each write was made, by what its key is made of.
     written: RefCell<BTreeMap<String, u32>>,
+    /// A write without a key was made: the same command line would decide anew.
+    unrepeatable: Cell<bool>,
     /// The epoch that writes expect.
     epoch: RefCell<Option<String>>,
     recovering: Cell<bool>,
@@ -176,6 +179,7 @@ impl Session {
             epoch: RefCell::new(state.memory().epoch),
             client: OnceCell::new(),
             written: RefCell::default(),
+            unrepeatable: Cell::default(),
             recovering: Cell::default(),
             names: RefCell::default(),
             options,
@@ -281,6 +285,7 @@ impl Session {
                 .skip(1)
                 .map(|word| value::quoted(&word.to_string_lossy())),
         );
-        (self.options.key.is_some() || !self.written.borrow().is_empty()).then(|| words.join(" "))
+        let keyed = self.options.key.is_some() || !self.written.borrow().is_empty();
+        (keyed && !self.unrepeatable.get()).then(|| words.join(" "))
     }
 }

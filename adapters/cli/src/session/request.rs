@@ -7,7 +7,7 @@ use bronzeward_client::api::bodies::common::Page;
 use bronzeward_client::api::bodies::dependency::{Dependency, DependencyPage};
 use bronzeward_client::api::bodies::timeline::{TimelineEntry, TimelinePage};
 use bronzeward_client::api::routes::{Endpoint, ReadServer};
-use bronzeward_client::{Answer, IdempotencyKey, Write};
+use bronzeward_client::{Answer, Client, ClientError, IdempotencyKey, Write};
 use reqwest::Method;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -19,6 +19,14 @@ use crate::home::digest;
 /// Milliseconds before each repetition. A read is repeated once.
 const PAUSES: [u64; 5] = [250, 1_000, 3_000, 9_000, 20_000];
 const LONGEST_PAGE: usize = 500;
+
+/// How often a request without an answer is sent.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Asking {
+    Read,
+    Write,
+    Once,
+}
 
 /// A body as this program understands it, and as it came.
 #[derive(Clone)]
@@ -198,17 +206,30 @@ impl Session {
         write: Option<&Write>,
         body: Option<&Value>,
     ) -> Done<Answer<Value>> {
+        let asking = write.map_or(Asking::Read, |_| Asking::Write);
+        self.repeated(asking, path, &|client| {
+            self.runtime
+                .block_on(client.ask(method.clone(), path, write, body))
+        })
+    }
+
+    pub(super) fn repeated(
+        &self,
+        asking: Asking,
+        path: &str,
+        ask: &dyn Fn(&Client) -> Result<Answer<Value>, ClientError>,
+    ) -> Done<Answer<Value>> {
         let until = Instant::now() + self.options.timeout.min(Duration::from_secs(60));
         let mut pauses = PAUSES
             .into_iter()
-            .take(write.map_or(1, |_| PAUSES.len()))
+            .take(match asking {
+                Asking::Once => 0,
+                Asking::Read => 1,
+                Asking::Write => PAUSES.len(),
+            })
             .map(Duration::from_millis);
         loop {
-            let client = self.client()?;
-            let failure = match self
-                .runtime
-                .block_on(client.ask(method.clone(), path, write, body))
-            {
+            let failure = match ask(&self.client()?) {
                 Ok(answer) => {
                     self.recovering.set(answer.recovery_mode);
                     if self.epoch.borrow().is_none() {
@@ -223,7 +244,7 @@ impl Session {
                 .as_ref()
                 .is_some_and(|problem| problem.status == 503);
             // Reads are refused only until recovery is entered.
-            if write.is_none() && failure.is("recovery-mode-active") {
+            if asking == Asking::Read && failure.is("recovery-mode-active") {
                 return Err(failure.next("A recovery-admin has to say what was restored.\nbronzectl recovery enter --help"));
             }
             if failure.exit != Exit::NoAnswer && !unavailable {
@@ -235,7 +256,7 @@ impl Session {
             else {
                 return Err(failure.exit(Exit::NoAnswer));
             };
-            if write.is_some() {
+            if asking == Asking::Write {
                 self.out.note(format!("{} Asking again.", failure.why));
             }
             std::thread::sleep(pause);

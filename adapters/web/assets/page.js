@@ -83,7 +83,7 @@ function grows(fresh) {
   for (const one of gained) if (approves && one.name === 'failure') one.remove();
   const binding = old.closest('details:not([open])')
     ? /epoch/
-    : /epoch|chosen|machine|release|failure/;
+    : /epoch|chosen|machine|release|failure|material/;
   return gained.some((one) => one.isConnected && binding.test(one.name));
 }
 

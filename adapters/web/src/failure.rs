@@ -16,7 +16,7 @@ pub struct Failure {
     status: StatusCode,
     what: String,
     pub why: String,
-    next: String,
+    pub next: String,
     code: String,
     request: Option<String>,
     /// Of several requests, each one that was refused.
@@ -46,6 +46,24 @@ impl Failure {
     pub fn leading(mut self: Box<Self>, address: &str, text: &str) -> Box<Self> {
         self.way_on = Link::to(address, text);
         self
+    }
+
+    /// Whether the API gave no answer, or could not work one out.
+    pub fn is_unanswered(&self) -> bool {
+        self.status.is_server_error()
+    }
+
+    pub fn is(&self, code: &str) -> bool {
+        self.code == code
+    }
+
+    /// For a write without a key. `refused` is the heading where it is known not to be done.
+    pub fn unrepeatable(mut self: Box<Self>, refused: &str) -> Box<Self> {
+        if !self.is_unanswered() {
+            return self.of(refused);
+        }
+        "Do not send it again before you have looked at the page.".clone_into(&mut self.next);
+        self.of("It is not known whether this was done")
     }
 
     pub fn not_found() -> Box<Self> {

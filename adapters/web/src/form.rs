@@ -4,6 +4,7 @@ use askama::Template;
 use askama::filters::HtmlSafe;
 use bronzeward_client::api::routes::Endpoint;
 use bronzeward_client::wording;
+use bronzeward_words::Role;
 
 use crate::visit::Visit;
 
@@ -39,7 +40,11 @@ struct Choice {
 impl Visit {
     /// A form that is posted to `action`, for those who may call the route `E`.
     pub fn form<E: Endpoint>(&self, action: impl Into<String>, label: &str) -> Form {
-        let roles = E::ROUTE.access.roles();
+        self.form_for(E::ROUTE.access.roles(), action, label)
+    }
+
+    /// The same where a route takes less from some of its roles.
+    pub fn form_for(&self, roles: &[Role], action: impl Into<String>, label: &str) -> Form {
         let who: Vec<_> = roles.iter().map(|role| wording::somebody(*role)).collect();
         let epoch = self
             .identity

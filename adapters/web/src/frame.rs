@@ -26,10 +26,11 @@ const HEADERS: [(&str, &str); 4] = [
     ("cache-control", "no-store"),
 ];
 
-const SECTIONS: [(&str, &str); 5] = [
+const SECTIONS: [(&str, &str); 6] = [
     ("/", "Waiting"),
     ("/machines", "Machines"),
     ("/changes", "Changes"),
+    ("/differences", "Outside"),
     ("/sources", "Sources"),
     ("/log", "Log"),
 ];

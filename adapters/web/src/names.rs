@@ -17,10 +17,11 @@ use crate::show::{self, Link, Prose, Several, Tag, Tone};
 use crate::visit::Visit;
 
 /// Where the page of a record is, by its identifier's prefix.
-const PAGES: [(&str, &str); 12] = [
+const PAGES: [(&str, &str); 13] = [
     ("apr", "/approvals/"),
     ("asg", "/sources/assignments/"),
     ("cl", "/machines?cluster="),
+    ("dcn", "/decisions/"),
     ("frg", "/sources/fragments/"),
     ("frv", "/sources/revisions/"),
     ("idn", "/log?by="),

@@ -49,7 +49,11 @@ pub fn clock(at: &DateTime<Utc>) -> Time {
 }
 
 pub fn from_now(at: &Timestamp) -> Time {
-    let seconds = (instant(at) - Utc::now()).num_seconds();
+    distance(instant(at))
+}
+
+pub fn distance(at: DateTime<Utc>) -> Time {
+    let seconds = (at - Utc::now()).num_seconds();
     let length = match seconds.abs() {
         short @ ..120 => format!("{short} s"),
         some @ ..7200 => format!("{} min", some / 60),
@@ -62,7 +66,7 @@ pub fn from_now(at: &Timestamp) -> Time {
     };
     Time {
         distance: Some(distance),
-        ..time(at)
+        ..clock(&at)
     }
 }
 

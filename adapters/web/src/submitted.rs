@@ -9,7 +9,7 @@ use axum::response::Redirect;
 use bronzeward_client::api::bodies::common::Facts;
 use bronzeward_client::api::routes::Endpoint;
 use bronzeward_client::api::{Text, form};
-use bronzeward_client::{ClientError, IdempotencyKey, Write};
+use bronzeward_client::{ClientError, IdempotencyKey, Unkeyed, Write};
 
 use crate::failure::{Failure, Result};
 use crate::names::Names;
@@ -111,6 +111,16 @@ impl Submitted {
     ) -> Result<E::Answer> {
         let write = self.write::<E>(part)?;
         let answer = self.visit.api.send(route, (&write, &body)).await;
+        Ok(answer.map_err(|error| self.refusal(error))?.body)
+    }
+
+    /// For a route that takes no key, so that a reload would be a request of its own.
+    pub async fn send_once<E: Endpoint>(&self, route: E, body: &E::Request) -> Result<E::Answer> {
+        let request = match self.fields.one("epoch") {
+            "" => Unkeyed::new(body),
+            epoch => Unkeyed::new(body).expecting(epoch),
+        };
+        let answer = self.visit.api.send(route, request).await;
         Ok(answer.map_err(|error| self.refusal(error))?.body)
     }
 

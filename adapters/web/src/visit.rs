@@ -11,6 +11,7 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 use bronzeward_client::api::bodies::common::Page;
 use bronzeward_client::api::bodies::identity::Identity;
+use bronzeward_client::api::bodies::observed::ViewPage;
 use bronzeward_client::api::routes::{self, Endpoint};
 use bronzeward_client::{Client, Direction, Paging, wording};
 use bronzeward_words::Role;
@@ -112,7 +113,11 @@ impl Visit {
     }
 
     pub fn is_in(&self, section: &str) -> bool {
-        self.uri.path().split('/').nth(1) == section.strip_prefix('/')
+        let here = match self.uri.path().split('/').nth(1) {
+            Some("decisions" | "resources" | "collections") => Some("differences"),
+            here => here,
+        };
+        here == section.strip_prefix('/')
     }
 
     /// The identifier that is this segment of the path, from 1.
@@ -166,6 +171,34 @@ impl Visit {
             next = page.next;
         }
         Ok(items)
+    }
+
+    /// The pages of a view as one, until they are `enough`. Every recorded input ends a view's
+    /// pages, so it may be begun anew a few times.
+    pub async fn view<T, E>(
+        &self,
+        route: E,
+        filters: Filters<'_>,
+        enough: impl Fn(&[T]) -> bool,
+    ) -> Result<ViewPage<T>>
+    where
+        E: Endpoint<Answer = ViewPage<T>> + Clone,
+    {
+        let (mut items, mut after, mut begun) = (Vec::new(), String::new(), 1);
+        loop {
+            let mut page = match self.page(route.clone(), filters, &after, 100).await {
+                Err(failure) if failure.is("cursor-invalid") && begun < 5 => {
+                    (items, after, begun) = (Vec::new(), String::new(), begun + 1);
+                    continue;
+                }
+                page => page?,
+            };
+            items.append(&mut page.items);
+            match page.page.next.take().filter(|_| !enough(&items)) {
+                Some(next) => after = next,
+                None => return Ok(ViewPage { items, ..page }),
+            }
+        }
     }
 
     /// The address of the page that follows this one, under the same filters.

@@ -14,6 +14,7 @@ use bronzeward_words::id::MachineId;
 use bronzeward_words::{AppliedSource, TimelineKind, WaitingCondition as For};
 
 use super::change;
+use super::observed::{self, UnderWay};
 use crate::behind;
 use crate::failure::{Failure, Result};
 use crate::form::Form;
@@ -36,6 +37,7 @@ struct Shown<'a> {
     ways_on: Vec<Link>,
     plans: &'a [Plan],
     last: Option<&'a Operation>,
+    decisions: &'a UnderWay,
     forms: Vec<Form>,
     view: &'a str,
     entries: Vec<TimelineEntry>,
@@ -72,6 +74,8 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .chain(machine.applied.iter().map(|applied| applied.release))
         .collect();
     names.learn_releases(&visit, releases).await?;
+    let mut decisions = UnderWay::read(&visit).await?;
+    decisions.items.retain(|one| one.desired.id == id.as_str());
     let gone = names.is_decommissioned(id);
     let running = last
         .as_ref()
@@ -83,11 +87,12 @@ pub async fn show(visit: Visit) -> Result<Page> {
             .items
             .into_iter()
             .find_map(|one| one.running_version),
-        sentence: sentence(&names, &machine, &plans, running.is_some()),
+        sentence: sentence(&names, &machine, &plans, running.is_some(), &decisions),
         seen: seen(&machine, running.is_some()),
         ways_on: ways_on(&machine, &plans, running),
         plans: &plans,
         last: last.as_ref(),
+        decisions: &decisions,
         forms: if gone {
             Vec::new()
         } else {
@@ -131,7 +136,13 @@ async fn timeline(visit: &Visit, machine: MachineId) -> Result<TimelinePage> {
     Ok(found)
 }
 
-fn sentence(names: &Names, machine: &Machine, plans: &[Plan], running: bool) -> String {
+fn sentence(
+    names: &Names,
+    machine: &Machine,
+    plans: &[Plan],
+    running: bool,
+    decisions: &UnderWay,
+) -> String {
     let planned = plans
         .iter()
         .find(|plan| Some(plan.release) == machine.desired);
@@ -141,7 +152,10 @@ fn sentence(names: &Names, machine: &Machine, plans: &[Plan], running: bool) -> 
     let sentence = match machine.waiting_for.as_ref().or(waits) {
         _ if names.is_decommissioned(machine.id) => "It is written off for good. Its records stay.",
         Some(waits) => {
-            let advice = names.advice(waits, &machine.id);
+            let advice = match decisions.behind(waits) {
+                Some(decision) => wording::observed::standing(decision).advice,
+                None => names.advice(waits, &machine.id),
+            };
             return format!("{} {}", advice.why, advice.next);
         }
         None if running || planned.is_some() => "An approved plan is being carried out.",
@@ -150,6 +164,7 @@ fn sentence(names: &Names, machine: &Machine, plans: &[Plan], running: bool) -> 
         None if machine.pending_convergence => {
             "What is wanted is not applied yet. A publisher can plan it."
         }
+        None if !decisions.is_quiet() => "It holds the wanted configuration.",
         None => "It holds what is wanted, and nothing waits.",
     };
     sentence.to_owned()
@@ -206,7 +221,7 @@ fn ways_on(machine: &Machine, plans: &[Plan], running: Option<&Operation>) -> Ve
 
 /// The record that an entry is about.
 fn record(names: &Names, entry: &TimelineEntry) -> Option<Link> {
-    ["approval", "plan", "operation"]
+    ["approval", "plan", "operation", "decision"]
         .into_iter()
         .find_map(|member| {
             Some(Link::to(

@@ -8,6 +8,7 @@ mod log;
 mod machine;
 mod machines;
 mod me;
+mod observed;
 mod operation;
 mod plan;
 mod recovery;
@@ -55,6 +56,15 @@ pub fn routes() -> Router<Arc<Site>> {
         ("/imports/{id}/continue", post(import::go_on)),
         ("/imports/{id}/take-over", post(import::take_over)),
         ("/imports/{id}/abandon", post(import::abandon)),
+        ("/differences", get(observed::differences)),
+        ("/resources", get(observed::resources)),
+        ("/collections", get(observed::collections)),
+        ("/decisions", get(observed::decisions)),
+        ("/decisions/pause", post(observed::pause)),
+        ("/decisions/resume", post(observed::resume)),
+        ("/decisions/{id}", get(observed::decision)),
+        ("/decisions/{id}/approve", post(observed::approve)),
+        ("/decisions/{id}/reject", post(observed::reject)),
         ("/sources", get(sources::show)),
         ("/sources/fragments/{id}", get(sources::fragment)),
         ("/sources/revisions/{id}", get(sources::revision)),

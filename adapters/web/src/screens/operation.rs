@@ -68,6 +68,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
     let title = match operation.kind {
         OperationKind::ApplyConfig => format!("Sending to {machine}"),
         OperationKind::Adopt => format!("Accepting what {machine} has"),
+        OperationKind::Action if !machine.is_empty() => format!("Running an action for {machine}"),
         kind => show::capital(wording::operation_kind(kind)),
     };
     // Readings are no events of the operation.
@@ -95,6 +96,7 @@ pub fn troubled(operation: &Operation) -> bool {
 /// What its state means for the machine and the cluster.
 pub fn meaning(operation: &Operation) -> &'static str {
     match operation.state {
+        state if operation.kind == OperationKind::Action => meaning_of_run(state),
         _ if !operation.kind.sends() => "This sends nothing to a machine.",
         Is::Queued | Is::Running | Is::Committed => "Nothing was sent yet.",
         Is::Sending => "The configuration is on its way.",
@@ -112,6 +114,21 @@ pub fn meaning(operation: &Operation) -> &'static str {
         Is::Unresolved => {
             "It is held until a reading decides it. Nothing else is sent to the cluster."
         }
+    }
+}
+
+fn meaning_of_run(state: Is) -> &'static str {
+    match state {
+        Is::Queued | Is::Running | Is::Committed => "Its commands have not started.",
+        Is::Sending | Is::Verifying | Is::Staged => {
+            "Nothing else changes the cluster until a reader has verified that it has ended."
+        }
+        Is::Unresolved => {
+            "Nobody has shown that it has ended. Nothing else changes the cluster until then."
+        }
+        Is::Succeeded | Is::Completed => "It has ended, and the reader saw what is wanted.",
+        Is::Failed | Is::Rejected => "It has ended, and the difference is still there.",
+        Is::Cancelled => "Its commands never started.",
     }
 }
 
@@ -141,6 +158,10 @@ fn forms(
 ) -> Vec<Form> {
     let at = |verb| format!("/operations/{}/{verb}", operation.id);
     let mut forms = Vec::new();
+    // Only a verification ends a run.
+    if operation.kind == OperationKind::Action {
+        return forms;
+    }
     if let Some((attempt, Settling::Ready { start, end })) = lost {
         let form = visit
             .form::<routes::AccountAttempt>(at("settle"), "Settle the lost answer")

@@ -9,9 +9,11 @@ use bronzeward_client::api::bodies::operation::Operation;
 use bronzeward_client::api::bodies::plan::Plan;
 use bronzeward_client::api::{Timestamp, routes};
 use bronzeward_client::wording;
+use bronzeward_client::wording::observed::{Needs, spelled};
 use bronzeward_words::{Role, WaitingCondition as For};
 
 use super::change;
+use super::observed::{self, UnderWay};
 use crate::behind;
 use crate::failure::Result;
 use crate::frame::Page;
@@ -28,14 +30,6 @@ struct Matter {
     needs: Needs,
 }
 
-#[derive(Clone, Copy)]
-enum Needs {
-    Role(Role),
-    /// Somebody has to see to the machine itself.
-    Hands,
-    Nobody,
-}
-
 #[derive(Template)]
 #[template(path = "waiting.html")]
 struct Waiting<'a> {
@@ -49,10 +43,11 @@ struct Waiting<'a> {
 }
 
 pub async fn show(visit: Visit) -> Result<Page> {
-    let (mut names, plans, imports) = tokio::try_join!(
+    let (mut names, plans, imports, decisions) = tokio::try_join!(
         Names::read(&visit),
         change::open_plans(&visit, ""),
         visit.all(routes::ListIngestions, &[("state", "paused")]),
+        UnderWay::read(&visit),
     )?;
     behind::ignore_form(&visit, &mut names.machines, &plans).await?;
     let mut running = Vec::new();
@@ -63,6 +58,8 @@ pub async fn show(visit: Visit) -> Result<Page> {
                 .await?,
         );
     }
+    // The run of an action is told by its decision.
+    running.retain(|one| one.subject.decision.is_none());
     let mut unplanned = BTreeMap::<_, Vec<&Machine>>::new();
     let behind = names.machines.iter().filter(|one| one.pending_convergence);
     let releases = behind
@@ -93,7 +90,8 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .iter()
         .map(|progress| recovery(progress))
         .collect();
-    matters.extend(all_held(&names));
+    matters.extend(all_held(&names, &decisions));
+    matters.extend(decided(&names, &decisions));
     matters.extend(planned(&names, &plans));
     matters.extend(imports.iter().map(|one| paused(&names, one)));
     matters.extend(
@@ -147,10 +145,14 @@ fn recovery(progress: &str) -> Matter {
 }
 
 /// Many machines of a cluster that wait for the same are one matter.
-fn all_held(names: &Names) -> Vec<Matter> {
+fn all_held(names: &Names, decisions: &UnderWay) -> Vec<Matter> {
     let mut alike = BTreeMap::<_, Vec<Matter>>::new();
     for machine in &names.machines {
-        if let Some(matter) = held(names, machine) {
+        let by_run = machine
+            .waiting_for
+            .as_ref()
+            .and_then(|waits| decisions.behind(waits));
+        if let Some(matter) = held(names, machine).filter(|_| by_run.is_none()) {
             alike
                 .entry((matter.tag.clone(), machine.cluster))
                 .or_default()
@@ -227,6 +229,65 @@ fn planned(names: &Names, plans: &[Plan]) -> Vec<Matter> {
         })
     };
     alike.into_values().filter_map(matter).collect()
+}
+
+/// Many decisions of one action that stand alike are one matter.
+fn decided(names: &Names, decisions: &UnderWay) -> Vec<Matter> {
+    let mut alike = BTreeMap::<_, Vec<_>>::new();
+    for one in &decisions.items {
+        let key = (&one.action, one.status, observed::decision_tag(one));
+        alike.entry(key).or_default().push(one);
+    }
+    let mut matters = Vec::new();
+    for ((action, status, tag), some) in alike {
+        let many = some.len() > 3;
+        for one in some.iter().take(if many { 1 } else { some.len() }) {
+            let standing = wording::observed::standing(one);
+            let (subject, about) = match many {
+                true => {
+                    let only = [("action", action.as_str()), ("status", status.as_str())];
+                    let all = wording::count(some.len(), "decision");
+                    (
+                        Link::to(&show::address("/decisions", &only), &all),
+                        spelled(action),
+                    )
+                }
+                false => {
+                    let name = observed::called(names, &one.desired).text;
+                    let values = wording::observed::unequal(&one.comparisons).join("; ");
+                    let about = format!("{} · {values}", spelled(action));
+                    (Link::to(&format!("/decisions/{}", one.id), &name), about)
+                }
+            };
+            matters.push(Matter {
+                tag: tag.clone(),
+                subject,
+                about,
+                when: None,
+                next: format!("{} {}", standing.advice.why, standing.advice.next),
+                needs: standing.needs,
+            });
+        }
+    }
+    let general = |tag, about: &String, next: &str, needs| Matter {
+        tag,
+        subject: Link::to("/decisions", "Decisions"),
+        about: about.clone(),
+        when: None,
+        next: next.to_owned(),
+        needs,
+    };
+    let (resume, approver) = (
+        "An approver can end the pause.",
+        Needs::Role(Role::Approver),
+    );
+    let paused = |about| general(Tone::Waits.tag("paused"), about, resume, approver);
+    matters.extend(decisions.pauses.iter().map(paused));
+    let unknown = |(why, next): &(String, String)| {
+        general(Tone::Bad.tag("not known"), why, next, Needs::Hands)
+    };
+    matters.extend(decisions.unknown.iter().map(unknown));
+    matters
 }
 
 fn paused(names: &Names, import: &Ingestion) -> Matter {

@@ -6,6 +6,8 @@ const KIB: usize = 1024;
 const MIB: usize = 1024 * KIB;
 
 pub const BODY_BYTES: usize = MIB;
+/// That one input names. Each gets a record that stays, also where it has no rows.
+pub const COLLECTIONS: usize = 256;
 pub const DEPTH: usize = 64;
 /// The largest number that every reader of JSON keeps exactly.
 pub const NUMBER: i64 = (1 << 53) - 1;

@@ -2,7 +2,9 @@
 
 use bronzeward_api::bodies::timeline::{Event, TimelineEntry};
 use bronzeward_words::observed::DecisionState;
-use bronzeward_words::{EventKind, JobEventKind, OperationState, Purpose, TimelineKind as Kind};
+use bronzeward_words::{
+    EventKind, JobEventKind, OperationState, PlanKind, Purpose, TimelineKind as Kind,
+};
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
@@ -49,7 +51,9 @@ fn happened(kind: Kind, data: &Value) -> String {
     let of = |member: &str| told(&data[member]);
     let state = |member| OperationState::parse(&of(member)).map_or("goes on", operation_state);
     let fixed = match kind {
-        Kind::Plan if of("operation") == "adopt" => "planned to accept what it has",
+        Kind::Plan if of("operation") == PlanKind::Adopt.as_str() => {
+            "planned to accept what it has"
+        }
         Kind::Plan => "change planned",
         Kind::Approval if of("selfApproval").is_empty() => "plan approved",
         Kind::Approval => "plan approved, as own work",

@@ -11,7 +11,7 @@ use bronzeward_client::api::bodies::timeline::{TimelineEntry, TimelinePage};
 use bronzeward_client::api::{Text, routes};
 use bronzeward_client::{settling, wording};
 use bronzeward_words::id::MachineId;
-use bronzeward_words::{AppliedSource, TimelineKind, WaitingCondition as For};
+use bronzeward_words::{AppliedSource, OperationKind, TimelineKind, WaitingCondition as For};
 
 use super::change;
 use super::observed::{self, UnderWay};
@@ -48,7 +48,10 @@ pub async fn show(visit: Visit) -> Result<Page> {
     let id: MachineId = visit.at(2)?;
     // In the order in which a change moves, so that a later read has what an earlier one lacks.
     let plans = change::open_plans(&visit, id.as_str()).await?;
-    let sending = [("machine", id.as_str()), ("kind", "apply-config")];
+    let sending = [
+        ("machine", id.as_str()),
+        ("kind", OperationKind::ApplyConfig.as_str()),
+    ];
     let last = visit
         .page(routes::ListOperations, &sending, "", 1)
         .await?

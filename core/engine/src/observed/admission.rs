@@ -6,7 +6,7 @@ use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::request::Fingerprint;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_observed::input::{Input, InputRefused, Ledger, make_room, replay};
-use bronzeward_observed::limits::AHEAD_SECONDS;
+use bronzeward_observed::limits::{AHEAD_SECONDS, COLLECTIONS};
 use bronzeward_observed::modules::ModuleSet;
 use bronzeward_observed::output::is_name;
 use bronzeward_observed::secret::holds_secret;
@@ -122,6 +122,10 @@ impl<W: World> Observed<W> {
         if !submission.collections.keys().all(storable) {
             let words = "A name in `collections` is blank, too long, or looks like a secret.";
             return Err(Problem::invalid_request(words).into());
+        }
+        if submission.collections.len() > COLLECTIONS {
+            let problem = Problem::invalid_request("`collections` has more names than ");
+            return Err(problem.name(COLLECTIONS).say(".").into());
         }
         let prepared = self.prepare(caller, submission).await?;
         let transactions = self.transactions().await;

@@ -251,6 +251,10 @@ impl Differences {
             },
             name,
         };
+        if only.source.status.as_deref() == Some(VertexStatus::Difference.as_str()) {
+            let rest = "What is not known or not matched is left out: bronzectl difference list";
+            s.out.note(rest);
+        }
         only.show(s, routes::ListObservedDifferences, &table)
     }
 }

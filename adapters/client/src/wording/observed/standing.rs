@@ -63,7 +63,7 @@ pub fn standing(decision: &Decision) -> Standing {
         Is::Approved => first_hold().map_or_else(
             || {
                 let next =
-                    "A runner takes it at its next look. If none does, see whether one runs.";
+                    "A runner takes it at its next look. If none does, see its log: it may give it back.";
                 by_itself("Nothing was run yet.", next)
             },
             on_hold,

@@ -44,7 +44,7 @@ pub const fn normalization(state: Normalization) -> &'static str {
         Normalization::Pending => "waits to be normalised",
         Normalization::Applied => "was recorded",
         Normalization::Partial => "was recorded in part",
-        Normalization::Failed => "gave no rows",
+        Normalization::Failed => "could not be made into rows",
         Normalization::Late | Normalization::Superseded => "is older than what is recorded",
     }
 }
@@ -62,7 +62,7 @@ pub const fn vertex_status(status: VertexStatus) -> &'static str {
 pub const fn matching(state: MatchState, reason: Option<MatchReason>) -> &'static str {
     match (state, reason) {
         (MatchState::Matched, _) => "matched",
-        (MatchState::InvalidMatch, _) => "it has no text or integer to find its row by",
+        (MatchState::InvalidMatch, _) => "it lacks the property of `observe.match`",
         (MatchState::Ambiguous, _) => "the value to match by is there more than once",
         (MatchState::DesiredOnly, _) => "it is wanted, and is not there",
         (MatchState::ObservedOnly, _) => "it is there, and belongs to nothing that is wanted",
@@ -89,7 +89,7 @@ pub const fn comparison(
         (ComparisonStatus::Unknown, Some(reason)) => match reason {
             ComparisonReason::Stale => "not known: the row is too old",
             ComparisonReason::Ahead => "not known: the row is dated in the future",
-            ComparisonReason::MissingDesired => "not known: no value is wanted",
+            ComparisonReason::MissingDesired => "not known: it lacks the compared property",
             ComparisonReason::MissingObserved => "not known: no value was reported",
             ComparisonReason::Withheld => "not known: the value looks like a secret",
             ComparisonReason::Type => "not known: the types differ",

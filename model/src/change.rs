@@ -9,6 +9,7 @@ use bronzeward_core::operation::attempt::{Recorded, ResponseClass};
 use bronzeward_core::principal::Principal;
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::Alert;
 use bronzeward_engine::ports::store::{
     DependencyRow, EntryKind, EntryOfDraft, EntryRow, ImportBaseRow, NewAccounting, NewAdoption,
@@ -17,14 +18,17 @@ use bronzeward_engine::ports::store::{
 use bronzeward_engine::rows::{ClaimRow, DraftRow, MachineRow, MachineStateRow, PlanStateRow};
 use bronzeward_machineconfig::secret::generation::GenerationPath;
 use bronzeward_observed::collection::Collection;
+use bronzeward_observed::compare::Finding;
 use bronzeward_observed::decision::Decision;
 use bronzeward_observed::finality::Verification;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
-    AttemptId, DraftId, EpochId, ImportBaseRevisionId, MachineId, PrincipalId,
+    AttemptId, DraftId, EpochId, ImportBaseRevisionId, MachineId, ModuleSetId, OperationId,
+    PrincipalId,
 };
 
 use crate::pg::Row;
+use crate::ports::cloud::Report;
 use crate::sched::ProcessId;
 use crate::store::authoring::{Act, Head, Idempotent, References, TokenOf};
 use crate::store::execution::{
@@ -122,6 +126,21 @@ pub enum Outside {
     Answered(Box<Answered>),
     /// An operator was alerted.
     Alerted { process: ProcessId, alert: Alert },
+    /// A sender was told that its report is stored under this sequence.
+    Acknowledged(Arc<Report>, i64),
+    /// A server answered with the view of differences.
+    Viewed(Findings),
+    /// A runner began the commands of a run.
+    Worked(OperationId),
+}
+
+/// The differences of one context, each with its action.
+#[derive(Debug)]
+pub struct Findings {
+    pub modules: Option<ModuleSetId>,
+    pub revision: i64,
+    pub as_of: DbTime,
+    pub findings: Vec<(String, Finding)>,
 }
 
 /// What a request under a key was answered.

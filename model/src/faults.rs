@@ -172,6 +172,13 @@ impl Faults {
         self
     }
 
+    /// Each so many times rarer.
+    #[must_use]
+    pub fn divided(mut self, by: u32) -> Self {
+        self.rates.values_mut().for_each(|rate| *rate /= by);
+        self
+    }
+
     #[must_use]
     pub fn with(mut self, fault: Fault, rate: u32) -> Self {
         self.rates.insert(fault, rate);

@@ -28,10 +28,12 @@ pub enum Hazard {
     Restores,
     /// Somebody deletes what releases need, and the monitor looks for it.
     Losses,
+    /// An outside system is reported on, and put right by runs.
+    Observed,
 }
 
 impl Hazard {
-    pub const ALL: [Hazard; 9] = [
+    pub const ALL: [Hazard; 10] = [
         Hazard::Uniform,
         Hazard::Withdrawals,
         Hazard::Freezes,
@@ -41,6 +43,7 @@ impl Hazard {
         Hazard::Landings,
         Hazard::Restores,
         Hazard::Losses,
+        Hazard::Observed,
     ];
 
     pub const fn name(self) -> &'static str {
@@ -54,6 +57,7 @@ impl Hazard {
             Hazard::Landings => "landings",
             Hazard::Restores => "restores",
             Hazard::Losses => "losses",
+            Hazard::Observed => "observed",
         }
     }
 
@@ -61,11 +65,12 @@ impl Hazard {
         Hazard::ALL.into_iter().find(|hazard| hazard.name() == name)
     }
 
-    /// One seed in sixteen is about losses. Of the others a sixth is about nothing in particular,
-    /// another about leases, a quarter about restores.
+    /// One seed in sixteen is about losses, and one about observed state. Of the others a sixth is
+    /// about nothing in particular, another about leases, a quarter about restores.
     pub fn drawn(seed: u64, rng: &mut fastrand::Rng) -> Self {
         match rng.u32(0..12) {
             _ if seed % 16 == 11 => Hazard::Losses,
+            _ if seed % 16 == 5 => Hazard::Observed,
             0..=1 => Hazard::Uniform,
             3 => Hazard::Drifts,
             4 => Hazard::Withdrawals,
@@ -94,6 +99,12 @@ impl Hazard {
             Hazard::Restores => faults.with(Fault::NodeSilent, 500),
             Hazard::Locks => faults.with(Fault::NodeRefuses, 4_000),
             Hazard::Losses => faults.with(Fault::VersionGone, 1),
+            // A run takes many requests, and most of them must get through.
+            Hazard::Observed => faults
+                .divided(4)
+                .with(Fault::EvaluatorMissing, 200)
+                .with(Fault::EvaluatorBusy, 400)
+                .with(Fault::EvaluatorOverran, 100),
             Hazard::Uniform | Hazard::Withdrawals | Hazard::Freezes => faults,
         }
     }
@@ -111,6 +122,7 @@ impl Hazard {
     pub const fn patience(self) -> u64 {
         match self {
             Hazard::Landings | Hazard::Drifts | Hazard::Leases | Hazard::Losses => 4,
+            Hazard::Observed => 3,
             _ => 1,
         }
     }
@@ -134,7 +146,12 @@ impl Hazard {
                 Doing::Import | Doing::Publish | Doing::Plan(PlanKind::Adopt) | Doing::Approve,
             ) => 6,
             (Hazard::Drifts, Doing::OpenDraft | Doing::PutFragment) => 1,
-            (Hazard::Landings | Hazard::Drifts, _) => 0,
+            // The plans of the genesis compete with the runs; these free what they hold.
+            (
+                Hazard::Observed,
+                Doing::Account | Doing::Resolve | Doing::Unfreeze | Doing::RevokeIdentity,
+            ) => 1,
+            (Hazard::Landings | Hazard::Drifts | Hazard::Observed, _) => 0,
             _ => 1,
         }
     }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use bronzeward_model::furniture::SECRETS;
 use bronzeward_model::genesis::Genesis;
+use bronzeward_model::ports::cloud;
 use bronzeward_model::seed::{End, Setting, keep_panics, run};
 use bronzeward_words::PreflightCause;
 use tracing::Level;
@@ -40,7 +41,7 @@ fn logged(act: impl FnOnce()) -> String {
 }
 
 fn secrets_in(log: &str) -> Vec<&str> {
-    let secrets = SECRETS.iter().copied();
+    let secrets = SECRETS.into_iter().chain(cloud::SECRETS);
     secrets.filter(|secret| log.contains(secret)).collect()
 }
 
@@ -71,7 +72,12 @@ fn the_engine_logs_why_a_plan_was_refused_and_no_secret_of_a_node() {
             assert_eq!(run(&genesis, seed, &Setting::default()).end, End::Clean);
         }
     });
-    for event in ["event=\"adopted\"", " WARN ", "operation="] {
+    for event in [
+        "event=\"adopted\"",
+        "event=\"input-recorded\"",
+        " WARN ",
+        "operation=",
+    ] {
         assert!(log.contains(event), "{event} is never logged");
     }
     let refusals: Vec<_> = log.lines().filter_map(refusal).collect();

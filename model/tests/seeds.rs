@@ -26,7 +26,7 @@ fn a_seed_makes_the_same_bytes_twice() {
         traced: true,
         ..Setting::default()
     };
-    for seed in [0, 1, 17] {
+    for seed in [0, 5, 17] {
         let (one, two) = (run(&GENESIS, seed, &setting), run(&GENESIS, seed, &setting));
         assert!(one.trace.lines().count() > 500, "seed {seed} did nothing");
         assert!(one.trace == two.trace, "seed {seed} differs from itself");
@@ -55,6 +55,7 @@ fn the_figures_of_a_clean_baseline_are_recorded() {
 }
 
 // covers-part: MOD-4 (the 300 seeds)
+// covers-part: OBS-SIM-1 (those of them about observed state are clean, and have runs)
 #[test]
 fn the_gates_seeds_are_clean_and_not_quiet() {
     let report = sweep(&GENESIS, 0..SEEDS, &Setting::default(), &|_| {});
@@ -97,6 +98,12 @@ fn the_gates_seeds_are_clean_and_not_quiet() {
         "recovery left",
         "a freeze that refused a dispatch",
         "a revocation that stopped a plan",
+        "an input overtaken",
+        "a decision approved by a person",
+        "a decision approved automatically",
+        "a run on a machine",
+        "a run given back",
+        "a decision closed after its run",
     ] {
         assert!(happened(what), "never seen: {what}");
     }
@@ -215,7 +222,7 @@ fn a_planted_defect_is_noticed_by_an_invariant() {
 const HAZARDOUS: u64 = 64;
 
 /// Rules whose exercise needs a schedule of its own, by the family of judges that notices.
-const IN_A_HAZARD: [(Hazard, Rule, &str); 14] = [
+const IN_A_HAZARD: [(Hazard, Rule, &str); 15] = [
     // Recovery and scopes.
     (
         Hazard::Restores,
@@ -289,6 +296,8 @@ const IN_A_HAZARD: [(Hazard, Rule, &str); 14] = [
         Rule::NotFrozen,
         "no mutation through a closed gate",
     ),
+    // Observed state.
+    (Hazard::Observed, Rule::RearmClosed, "a decision's states"),
 ];
 
 // covers-part: MOD-2 (rules whose harm shows only in seeds made for it)

@@ -5,6 +5,7 @@ use bronzeward_model::seed::keep_panics;
 use bronzeward_model::witness::{amiss, every};
 
 // covers-part: MOD-2 (rules with a written scenario, each dropped with those that mask it)
+// covers-part: OBS-SIM-1 (each rule of observed state is dropped, and its harm is seen)
 #[test]
 fn a_witness_holds_with_every_rule_and_violates_its_invariant_without_its_own() {
     keep_panics();

@@ -215,7 +215,7 @@ fn gate(
         told(*seed, end, setting, "seed");
     }
     if setting.rules == Without::nothing() {
-        clean &= report.seen.all(seeds, &say);
+        clean &= report.seen.all(seeds, setting.hazard, &say);
         clean &= witness::all(genesis, &say);
     }
     if let Some(file) = record.filter(|_| clean) {

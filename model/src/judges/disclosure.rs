@@ -12,9 +12,13 @@ use super::{Verdict, violation};
 use crate::change::Change;
 use crate::furniture::SECRETS;
 use crate::pg::Tables;
+use crate::ports::cloud;
 
 fn holds(text: &str) -> bool {
-    SECRETS.iter().any(|secret| text.contains(secret))
+    SECRETS
+        .iter()
+        .chain(&cloud::SECRETS)
+        .any(|secret| text.contains(secret))
 }
 
 fn shows(row: &impl Debug) -> bool {
@@ -47,6 +51,11 @@ pub fn look(case: &Case<'_>) -> Verdict {
             Change::Response(changed) => ("a response", shows(&changed.after)),
             Change::Status(changed) => ("a version's status", shows(&changed.after)),
             Change::DependencyAlert(changed) => ("an alert", shows(&changed.after)),
+            Change::Input(changed) => ("a receipt", shows(&changed.after)),
+            Change::Collection(changed) => ("a collection", shows(&changed.after)),
+            Change::Resource(changed) => ("a collection's row", shows(&changed.after)),
+            Change::Decision(changed) => ("a decision", shows(&changed.after)),
+            Change::Run(changed) => ("a run", shows(&changed.after)),
             _ => continue,
         };
         if shown {

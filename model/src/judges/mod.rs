@@ -20,6 +20,7 @@ mod evidence;
 mod ingestion;
 mod locks;
 mod nodes;
+mod observed;
 mod operations;
 mod places;
 mod principal;
@@ -60,6 +61,7 @@ pub(crate) fn violation<T>(
 }
 
 pub use crate::judges::changes::Moves;
+pub use observed::sometimes::SOMETIMES as OF_OBSERVED;
 pub use sometimes::{NOT_YET, SOMETIMES};
 
 pub type Verdict = Result<(), Violation>;
@@ -73,12 +75,12 @@ pub struct Judges {
     authority: crate::judges::principal::Authority,
     idempotency: crate::judges::request::Idempotency,
     dependencies: dependency::Dependencies,
+    observed: observed::Observed,
 }
 
 impl Judges {
     /// Asks every judge of what happened in a step.
     pub fn look(&mut self, state: &mut State, events: &[Event]) -> Verdict {
-        let seen = &mut state.outside.seen;
         let tables = &state.db.tables;
         let now = state.sched.now();
         for event in events {
@@ -104,7 +106,8 @@ impl Judges {
                         locks::circle(processes)?;
                     }
                     self.nodes.outside(now, outside)?;
-                    sometimes::outside(tables, outside, seen);
+                    self.observed.outside(tables, outside)?;
+                    sometimes::outside(tables, outside, &mut state.outside.seen);
                 }
                 Event::Commit {
                     process,
@@ -148,7 +151,10 @@ impl Judges {
                     self.dependencies.look(&case)?;
                     self.nodes.look(&case)?;
                     places::look(&case)?;
+                    self.observed.look(&case, &state.outside)?;
+                    let seen = &mut state.outside.seen;
                     sometimes::look(&case, seen);
+                    observed::sometimes::look(&case, seen);
                     crate::judges::changes::look(&case, &mut seen.moves);
                     crate::judges::timeline::look(&case)?;
                 }
@@ -161,6 +167,7 @@ impl Judges {
     pub fn at_the_end(&self, state: &State) -> Verdict {
         self.recovery.at_the_end(&state.db.tables)?;
         disclosure::at_the_end(&state.db.tables)?;
+        observed::quiet::look(state)?;
         quiet::look(state)
     }
 }

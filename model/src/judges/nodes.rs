@@ -36,6 +36,9 @@ impl Nodes {
     pub fn outside(&mut self, now: DbTime, event: &Outside) -> Verdict {
         match event {
             Outside::Alerted { .. }
+            | Outside::Acknowledged(..)
+            | Outside::Viewed(_)
+            | Outside::Worked(_)
             | Outside::Restored
             | Outside::Circle(_)
             | Outside::Orphans(_)

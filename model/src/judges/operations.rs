@@ -37,7 +37,7 @@ fn look_at(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
         changed.before.as_ref().map(|one| &one.row),
         &after.row,
     )?;
-    if after.row.plan.is_some() && holds(&after.row.state) && !after.retired {
+    if holds(&after.row.state) && !after.retired {
         holder(case, after)?;
     }
     if after.row.plan.is_some()
@@ -117,15 +117,28 @@ const MOVES: &[(&str, &[&str])] = &[
     ("running", &["succeeded", "failed"]),
 ];
 
+/// Of a run: given back, started, reported on, overdue, and ended by a proof.
+const RUN_MOVES: &[(&str, &[&str])] = &[
+    ("committed", &["sending", "cancelled"]),
+    (
+        "sending",
+        &["verifying", "unresolved", "completed", "failed"],
+    ),
+    ("verifying", &["unresolved", "completed", "failed"]),
+    ("unresolved", &["completed", "failed"]),
+];
+
 fn moved(case: &Case<'_>, before: &OperationRow, after: &OperationRow) -> Verdict {
     let (from, to) = (before.state.as_str(), after.state.as_str());
-    let mut moves = MOVES.iter().filter(|(state, _)| *state == from);
+    let run = before.kind == OperationKind::Action;
+    let moves = if run { RUN_MOVES } else { MOVES };
+    let mut moves = moves.iter().filter(|(state, _)| *state == from);
     let listed = moves.next().is_some_and(|(_, states)| states.contains(&to));
     if from != to && !listed {
         let said = format!("{}: {from} to {to}", before.id);
         return violation("an operation's states", said);
     }
-    if to == "verifying" && from != to {
+    if to == "verifying" && from != to && !run {
         let attempts = case.attempts(before.id);
         let last = attempts.last().and_then(|attempt| attempt.class());
         if last != Some(ResponseClass::Accepted) {
@@ -231,11 +244,11 @@ fn owners(case: &Case<'_>, before: &OperationRow, after: &OperationRow) -> Verdi
 fn holder(case: &Case<'_>, held: &Operation) -> Verdict {
     let others = || {
         let all = case.operations();
-        all.filter(|one| one.row.plan.is_some() && holds(&one.row.state) && !one.retired)
+        all.filter(|one| holds(&one.row.state) && !one.retired)
     };
     let id = held.row.id;
     if others()
-        .filter(|one| one.row.machine == held.row.machine)
+        .filter(|one| one.row.machine.is_some() && one.row.machine == held.row.machine)
         .count()
         > 1
     {

@@ -23,6 +23,12 @@ const APPROVER: &[Role] = &[Role::Approver];
 const RECOVERY: &[Role] = &[Role::RecoveryAdmin];
 const REVOKERS: &[Role] = &[Role::Approver, Role::RecoveryAdmin];
 const CANCELLERS: &[Role] = &[Role::Publisher, Role::Approver, Role::RecoveryAdmin];
+const READERS: &[Role] = &[
+    Role::Viewer,
+    Role::Author,
+    Role::Publisher,
+    Role::RecoveryAdmin,
+];
 const FREEZERS: &[Role] = &[
     Role::Author,
     Role::Publisher,
@@ -76,6 +82,15 @@ const MAY: &[May] = &[
     ("attempt-accounted", RECOVERY, true, false),
     ("operation-taken-over", RECOVERY, true, false),
     ("operation-resolved", RECOVERY, true, true),
+    ("modules-changed", PUBLISHER, false, true),
+    ("decision-approved", APPROVER, true, true),
+    ("decision-rejected", APPROVER, true, true),
+    ("observations-paused", FREEZERS, false, true),
+    ("observations-resumed", APPROVER, false, true),
+    ("run-taken", &AUTOMATION, false, true),
+    ("run-started", &AUTOMATION, false, true),
+    ("run-ended", &AUTOMATION, false, true),
+    ("read-taken", READERS, false, true),
 ];
 
 /// The operator's own tool has no role.

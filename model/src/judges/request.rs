@@ -4,11 +4,20 @@
 use std::collections::BTreeMap;
 
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
+use bronzeward_engine::ports::store::ActRow;
 use bronzeward_words::id::{EpochId, PrincipalId};
 
 use super::case::Case;
 use super::{Verdict, violation};
 use crate::change::{Answered, Change};
+
+/// Acts whose requests name a revision in the place of a key.
+const UNKEYED: [&str; 4] = [
+    "decision-approved",
+    "decision-rejected",
+    "observations-paused",
+    "observations-resumed",
+];
 
 /// What a key was answered, whether a restore has erased it since or not.
 #[derive(Clone, Debug)]
@@ -48,12 +57,13 @@ impl Idempotency {
             }
         }
         const WORDS: &str = "an effect has its act and its record";
-        let asked = acts.iter().filter(|act| act.request.is_some());
+        let keyed = |act: &ActRow| act.request.is_some() && !UNKEYED.contains(&act.action.as_str());
+        let asked = acts.iter().filter(|act| keyed(act));
         if asked.count() != records.len() || records.len() > 1 {
             return violation(WORDS, format!("{} records", records.len()));
         }
         for record in records {
-            let own = |act: &&&bronzeward_engine::ports::store::ActRow| {
+            let own = |act: &&&ActRow| {
                 act.id == record.act
                     && act.epoch == record.epoch
                     && act.request == Some(record.request)

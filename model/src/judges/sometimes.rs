@@ -119,6 +119,9 @@ pub fn outside(tables: &Tables, event: &Outside, seen: &mut Seen) {
         | Outside::Answered(_)
         | Outside::Sent { .. }
         | Outside::Heard { .. }
+        | Outside::Acknowledged(..)
+        | Outside::Viewed(_)
+        | Outside::Worked(_)
         | Outside::Alerted { .. } => {}
     }
 }
@@ -161,7 +164,7 @@ pub fn look(case: &Case<'_>, seen: &mut Seen) {
                     if classified && after.row.classified.is_some() {
                         seen.show("safe to retry");
                     }
-                } else if after.row.state == "failed" {
+                } else if after.row.state == "failed" && after.row.kind != OperationKind::Action {
                     seen.show(match after.row.kind {
                         OperationKind::Publish => "a publication failed",
                         _ => "an ingestion failed",

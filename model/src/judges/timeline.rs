@@ -121,6 +121,10 @@ fn operation(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     };
     let before = changed.before.as_ref().map(|one| &one.row);
     let moved = before.is_none_or(|before| before.state != after.state);
+    if after.kind == OperationKind::Action {
+        // Its decision's moves are what is told.
+        return Ok(());
+    }
     let (Some(_), Some(of)) = (after.plan, after.machine) else {
         return match moved && matches!(after.state.as_str(), "succeeded" | "failed") {
             true => job_ended(case, after.id, &after.state),

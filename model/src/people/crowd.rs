@@ -54,6 +54,7 @@ pub fn come(run: &mut Run, sim: &Arc<Sim>, idle: &BTreeSet<Doing>, servers: u32)
     }
     super::keeper::come(run, sim, servers);
     super::session::come(run, sim);
+    super::observed::come(run, sim);
 }
 
 /// A seed's habits: each weight is changed, and some acts are left out.
@@ -341,7 +342,7 @@ impl Hand {
         Some(())
     }
 
-    async fn freeze_some(&self) -> Option<()> {
+    pub(super) async fn freeze_some(&self) -> Option<()> {
         let machine = self.pick(|view| view.machines())?;
         self.freeze(machine.id).await;
         Some(())

@@ -25,11 +25,15 @@ use crate::sched::ProcessId;
 use crate::server::{Order, PLANS, SETTLE_FLOOR, Server};
 use crate::sim::Sim;
 
-/// The keeper comes to work, where the seed is about restores.
+/// The keeper comes to work where the seed is about restores, and in a part of those about
+/// observed state once runs are under way.
 pub fn come(run: &mut Run, sim: &Arc<Sim>, servers: u32) {
-    if sim.state().hazard != Hazard::Restores {
-        return;
-    }
+    let hazard = sim.state().hazard;
+    let within = match hazard {
+        Hazard::Restores => Span::seconds(4),
+        Hazard::Observed if sim.state().rng.u32(0..4) == 0 => Span::seconds(60),
+        _ => return,
+    };
     let person = Person {
         name: KEEPER,
         groups: &["recovery-admin"],
@@ -38,7 +42,7 @@ pub fn come(run: &mut Run, sim: &Arc<Sim>, servers: u32) {
         hand: Hand::new(sim, person),
         servers,
     };
-    run.spawn(ProcessId::WORLD, keeper().restores());
+    run.spawn(ProcessId::WORLD, keeper().restores(within));
     run.spawn(ProcessId::WORLD, keeper().works_off());
 }
 
@@ -83,9 +87,9 @@ impl Keeper {
         self.hand.sim.state().rng.u32(0..number) == 0
     }
 
-    async fn restores(self) {
+    async fn restores(self, within: Span) {
         let mut kept = Vec::new();
-        self.while_at_most(Span::seconds(4)).await;
+        self.while_at_most(within).await;
         loop {
             if self.rests() {
                 return;

@@ -6,6 +6,7 @@ mod doing;
 pub mod hand;
 mod keeper;
 mod machine;
+pub mod observed;
 pub mod recovery;
 mod review;
 mod session;

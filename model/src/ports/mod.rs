@@ -4,6 +4,7 @@
 //! Each is a small struct that holds the world and its process; what they act on stands in
 //! [`Outside`].
 
+pub mod cloud;
 pub mod node;
 pub mod normaliser;
 pub mod provider;
@@ -15,16 +16,23 @@ mod times;
 
 use std::collections::BTreeMap;
 
+use bronzeward_core::time::DbTime;
+use bronzeward_engine::observed::Settings;
+
 use crate::faults::Fault;
+use crate::hazard::Hazard;
 use crate::sim::State;
 
-/// What is outside the database: provider, nodes, and what was seen of the run.
+/// What is outside the database: provider, nodes, the cloud, and what was seen of the run.
 #[derive(Clone, Default)]
 pub struct Outside {
     pub vault: provider::Vault,
     pub nodes: node::Nodes,
-    /// Which build of the evaluator the servers have.
-    pub evaluator: u32,
+    pub cloud: cloud::Cloud,
+    /// Which build of the evaluator the servers have, and since when, if not from the beginning.
+    pub evaluator: (u32, Option<DbTime>),
+    /// The deployment's block `observed`.
+    pub observing: Settings,
     pub bells: runtime::Bells,
     /// The token that each automation presents.
     pub credentials: BTreeMap<&'static str, String>,
@@ -86,7 +94,9 @@ impl Seen {
             ("a request lost on its way", self.lost_requests),
             ("a provider's call carried out unheard", self.unheard_calls),
         ];
-        let shown = crate::judges::SOMETIMES.iter();
+        let shown = crate::judges::SOMETIMES
+            .iter()
+            .chain(crate::judges::OF_OBSERVED);
         let shown = shown.map(|what| (*what, self.shown.get(what).copied().unwrap_or(0)));
         own.into_iter().chain(shown).collect()
     }
@@ -107,9 +117,19 @@ impl Seen {
 
     /// Whether a sweep of so many seeds saw everything at least once; what it did not see is
     /// said. What no sweep has reached yet is a known gap, which is said as well.
-    pub fn all(&self, seeds: u64, say: &dyn Fn(std::fmt::Arguments<'_>)) -> bool {
+    pub fn all(
+        &self,
+        seeds: u64,
+        of: Option<Hazard>,
+        say: &dyn Fn(std::fmt::Arguments<'_>),
+    ) -> bool {
         let mut whole = true;
-        for (what, times) in self.counts() {
+        // A sweep of one hazard owes what is that hazard's own.
+        let owed = |(what, _): &(&str, u64)| match of {
+            None => true,
+            Some(of) => of == Hazard::Observed && crate::judges::OF_OBSERVED.contains(what),
+        };
+        for (what, times) in self.counts().into_iter().filter(owed) {
             let known = crate::judges::NOT_YET.contains(&what);
             match (times, known) {
                 (0, true) => say(format_args!("not reached yet: {what}")),

@@ -12,10 +12,21 @@ use serde_json::Value as Json;
 use super::runtime::port;
 use crate::faults::Fault;
 use crate::sched::{Leaf, Wait};
+use crate::sim::State;
 
 /// The stamp of a build of the evaluator.
 pub fn stamp(build: u32) -> String {
     format!("stand-in-{build}")
+}
+
+impl State {
+    /// Every server has this build from now on.
+    pub fn install_evaluator(&mut self, build: u32) {
+        let now = self.sched.now();
+        self.outside.evaluator = (build, Some(now));
+        self.trace
+            .say(now, format_args!("the evaluator is build {build}"));
+    }
 }
 
 fn members(normaliser: &str) -> Option<BTreeMap<String, String>> {
@@ -40,14 +51,14 @@ impl SimNormaliser {
         ];
         match faults.into_iter().find(|(fault, _)| state.strikes(*fault)) {
             Some((_, error)) => Err(error),
-            None => Ok(stamp(state.outside.evaluator)),
+            None => Ok(stamp(state.outside.evaluator.0)),
         }
     }
 }
 
 impl Normaliser for SimNormaliser {
     async fn stamp(&self) -> Result<String, NormaliserError> {
-        Ok(stamp(self.sim.state().outside.evaluator))
+        Ok(stamp(self.sim.state().outside.evaluator.0))
     }
 
     async fn check(&self, normaliser: &str) -> Result<Vec<NormaliserFlaw>, NormaliserError> {

@@ -39,7 +39,7 @@ const VIEWER: Person = Person {
     groups: &["viewer"],
 };
 
-fn principal(stage: &Stage, name: &str) -> Step<PrincipalId> {
+pub(super) fn principal(stage: &Stage, name: &str) -> Step<PrincipalId> {
     let found = stage.see(|tables| {
         let mut rows = tables.authoring.principals.values(Eye::COMMITTED);
         let row = rows.find(|row| match &row.subject {

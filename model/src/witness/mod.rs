@@ -18,6 +18,7 @@ mod holders;
 #[cfg(test)]
 mod leases;
 mod locks;
+mod observed;
 mod plans;
 mod publications;
 mod publish;
@@ -84,6 +85,7 @@ const FAMILIES: &[&[Witness]] = &[
     authority::WITNESSES,
     drafts::WITNESSES,
     dependencies::WITNESSES,
+    observed::WITNESSES,
 ];
 
 /// Every witness, family by family.

@@ -29,7 +29,7 @@ use crate::server::{PLANS, SETTLE_FLOOR, Server};
 /// A little after what is waited for.
 const MOMENT: Span = Span::millis(100);
 
-fn done(what: &str, ended: &Ended) -> Step {
+pub(super) fn done(what: &str, ended: &Ended) -> Step {
     match ended {
         Ended::Answered(_) => Ok(()),
         other => Err(failed(&format!("{what}: {other:?}"))),

@@ -27,6 +27,44 @@ pub(super) struct Asked {
     pub(super) credential: String,
 }
 
+/// Who presents this credential, if the route is theirs and this process serves it.
+pub(super) async fn actor(
+    server: &Server,
+    route: Route,
+    credential: &str,
+) -> Result<Actor, Refused> {
+    let rules = server.db.rules();
+    let authenticator = Authenticator::<Model> {
+        db: &server.db,
+        humans: &server.humans,
+        access: &server.access,
+    };
+    let who = authenticator.authenticate(credential).await;
+    let who = who.map_err(|refusal| match refusal {
+        NotAuthenticated::Refused(_) => Refused::from(Problem::new(ProblemCode::Unauthenticated)),
+        NotAuthenticated::Revoked => Problem::new(ProblemCode::IdentityRevoked).into(),
+        NotAuthenticated::Unavailable(problem) | NotAuthenticated::Unreadable(problem) => {
+            problem.into()
+        }
+    })?;
+    let action = route.action;
+    let role = authorise(
+        &rules,
+        who.kind,
+        &who.roles,
+        action.roles,
+        action.human_only,
+    )
+    .map_err(|_| Refused::from(Problem::new(ProblemCode::Forbidden)))?;
+    route.served.by(&rules, server.db.start_mode())?;
+    let principal = authenticator.principal(&who).await?;
+    Ok(Actor {
+        principal,
+        role,
+        kind: who.kind,
+    })
+}
+
 impl Asked {
     pub(super) async fn serve(
         self,
@@ -34,39 +72,11 @@ impl Asked {
         server: Arc<Server>,
         act: impl Fn(Arc<Server>, Admitted) -> Acting + Send,
     ) -> Result<Answer, Refused> {
-        let rules = server.db.rules();
-        let authenticator = Authenticator::<Model> {
-            db: &server.db,
-            humans: &server.humans,
-            access: &server.access,
-        };
-        let who = authenticator.authenticate(&self.credential).await;
-        let who = who.map_err(|refusal| match refusal {
-            NotAuthenticated::Refused(_) => {
-                Refused::from(Problem::new(ProblemCode::Unauthenticated))
-            }
-            NotAuthenticated::Revoked => Problem::new(ProblemCode::IdentityRevoked).into(),
-            NotAuthenticated::Unavailable(problem) | NotAuthenticated::Unreadable(problem) => {
-                problem.into()
-            }
-        })?;
         let (route, action) = (self.route, self.route.action);
-        let role = authorise(
-            &rules,
-            who.kind,
-            &who.roles,
-            action.roles,
-            action.human_only,
-        )
-        .map_err(|_| Refused::from(Problem::new(ProblemCode::Forbidden)))?;
-        route.served.by(&rules, server.db.start_mode())?;
-        let principal = authenticator.principal(&who).await?;
+        let actor = actor(&server, route, &self.credential).await?;
+        let principal = actor.principal;
         let admitted = Admitted {
-            actor: Actor {
-                principal,
-                role,
-                kind: who.kind,
-            },
+            actor,
             key: self.key,
             fingerprint: self.fingerprint,
             recomputed: None,

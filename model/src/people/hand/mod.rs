@@ -4,6 +4,7 @@
 //! What `http` does between a request and the engine is done here: authenticate, authorise, admit.
 
 mod asked;
+mod unkeyed;
 
 use std::future::Future;
 use std::pin::Pin;

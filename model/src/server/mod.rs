@@ -3,21 +3,22 @@
 //! It reads the installation at its start, keeps that epoch, and runs its loops until it is
 //! killed.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod house;
+
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bronzeward_core::fence::Owner;
 use bronzeward_core::ingestion::Timers;
 use bronzeward_core::plan::{PlanDefaults, PlanLimits};
-use bronzeward_core::principal::Roles;
 use bronzeward_core::recovery::StartMode;
 use bronzeward_core::recovery::epoch::ProcessEpoch;
-use bronzeward_core::revision::Etag;
 use bronzeward_core::time::Span;
 use bronzeward_engine::dependency::{Monitor, Settings as Watching};
 use bronzeward_engine::ingestion::{Ingester, Settings as Ingesting};
 use bronzeward_engine::node_observation::Observer;
+use bronzeward_engine::observed::Observed;
 use bronzeward_engine::operation::{Controller, Parts, Settings as Dispatching};
 use bronzeward_engine::ports::node::ReadLimits;
 use bronzeward_engine::ports::provider::KeyName;
@@ -28,7 +29,8 @@ use bronzeward_engine::recovery::look::{Eyes, Recoverer};
 use bronzeward_engine::release::{Settings as Publishing, Worker};
 use bronzeward_engine::world::{Db, Process};
 use bronzeward_words::Role;
-use bronzeward_words::id::{EpochId, RequestId, TokenId};
+
+pub use house::{Asking, House, Insisted, Order};
 
 use crate::hazard::Hazard;
 use crate::ports::provider::{Key, SimOrphans};
@@ -81,74 +83,11 @@ pub struct Server {
     pub observer: Observer<Model>,
     pub recoverer: Recoverer<Model>,
     pub monitor: Arc<Monitor<Model>>,
+    pub observed: Arc<Observed<Model>>,
     /// The report is a tool of the operator's; the world runs it beside a server.
     pub orphans: Arc<SimOrphans>,
     pub renderer: Arc<SimRenderer>,
     pub notifier: Arc<SimBells>,
-}
-
-/// The servers that are up, as a client finds them.
-#[derive(Default)]
-pub struct House {
-    pub up: BTreeMap<ProcessId, Arc<Server>>,
-    /// The owner string of every process there was.
-    pub owners: BTreeMap<ProcessId, Owner>,
-    /// Who asked for each request, and what they expected, for the judges.
-    pub asked: BTreeMap<RequestId, Asking>,
-    /// The key of everybody's latest request.
-    pub keys: BTreeMap<&'static str, bronzeward_core::request::IdempotencyKey>,
-    /// What a schedule written by hand has the next request carry.
-    pub insisted: Insisted,
-    /// The revision that each request named, for the judges.
-    pub expected: BTreeMap<RequestId, Etag>,
-    /// The epoch that each process read at its start, for the judges.
-    pub began_in: BTreeMap<ProcessId, EpochId>,
-    /// Whom the deployment denies; a process denies whom it was started with.
-    pub denying: BTreeSet<&'static str>,
-    pub denied: BTreeMap<ProcessId, BTreeSet<&'static str>>,
-    pub last: u32,
-    /// The processes that were started and not killed, whether they are up yet or not.
-    pub alive: BTreeSet<ProcessId>,
-    /// Those that were started for recovery.
-    pub recovering: BTreeSet<ProcessId>,
-    /// The operator keeps servers stopped: what is killed is not started again.
-    pub closed: bool,
-    /// What the operator asks of the machines that servers run on.
-    pub orders: Vec<Order>,
-}
-
-/// Who asked for a request.
-#[derive(Clone, Debug)]
-pub struct Asking {
-    pub name: &'static str,
-    pub roles: Roles,
-    /// The epoch that the request expected.
-    pub epoch: Option<EpochId>,
-    /// The automation's token that it presented.
-    pub token: Option<TokenId>,
-    pub at: bronzeward_core::time::DbTime,
-}
-
-/// A key and an expected epoch, each once.
-#[derive(Clone, Debug, Default)]
-pub struct Insisted {
-    pub key: Option<bronzeward_core::request::IdempotencyKey>,
-    pub expected: Option<EpochId>,
-}
-
-/// What an operator does with a process.
-#[derive(Clone, Copy, Debug)]
-pub enum Order {
-    Start { id: ProcessId, recovery: bool },
-    Kill(ProcessId),
-    Pause(ProcessId, bronzeward_core::time::DbTime),
-}
-
-impl House {
-    pub fn next_process(&mut self) -> ProcessId {
-        self.last += 1;
-        ProcessId(self.last)
-    }
 }
 
 fn access(denied: &BTreeSet<&'static str>) -> Access {
@@ -184,6 +123,7 @@ pub struct Loops {
     pub publications: bool,
     pub dispatch: bool,
     pub monitor: bool,
+    pub observed: bool,
 }
 
 impl Loops {
@@ -192,6 +132,7 @@ impl Loops {
         publications: true,
         dispatch: true,
         monitor: false,
+        observed: false,
     };
     /// With the dependency monitor, whose questions would fill the steps of every seed.
     pub const WATCHING: Loops = Loops {
@@ -204,6 +145,7 @@ impl Loops {
         publications: false,
         dispatch: false,
         monitor: false,
+        observed: false,
     };
 }
 
@@ -211,6 +153,10 @@ impl Loops {
 pub async fn boot(sim: Arc<Sim>, id: ProcessId, recovery: bool) {
     let loops = match sim.state().hazard {
         Hazard::Losses => Loops::WATCHING,
+        Hazard::Observed => Loops {
+            observed: true,
+            ..Loops::ALL
+        },
         _ => Loops::ALL,
     };
     bring_up(sim, id, recovery, loops).await;
@@ -232,13 +178,13 @@ pub async fn bring_up(sim: Arc<Sim>, id: ProcessId, recovery: bool, loops: Loops
         }
     };
     let owner = Owner::new("model", id.0, ports.entropy.bits()).expect("a legal owner");
-    let (rules, denied) = {
+    let rules = {
         let mut state = sim.state();
         let denied = state.house.denying.clone();
         state.house.owners.insert(id, owner.clone());
         state.house.began_in.insert(id, epoch);
-        state.house.denied.insert(id, denied.clone());
-        (state.rules, denied)
+        state.house.denied.insert(id, denied);
+        state.rules
     };
     let process = Process {
         owner,
@@ -250,14 +196,16 @@ pub async fn bring_up(sim: Arc<Sim>, id: ProcessId, recovery: bool, loops: Loops
         true => db.for_recovery(),
         false => db,
     };
-    let server = Arc::new(compose(id, &ports, db, &denied));
+    let server = Arc::new(compose(&sim, id, &ports, db));
     run(&sim, &ports, &server, loops);
     let mut state = sim.state();
     state.trace(id, "is up");
     state.house.up.insert(id, server);
 }
 
-fn compose(id: ProcessId, ports: &Ports, db: Db<Model>, denied: &BTreeSet<&'static str>) -> Server {
+fn compose(sim: &Sim, id: ProcessId, ports: &Ports, db: Db<Model>) -> Server {
+    let access = access(&sim.state().house.denied[&id]);
+    let observing = sim.state().outside.observing;
     let timers = Timers::ordered(Span::from(HEARTBEAT), CLAIM_LEASE, CLAIM_EXPIRY);
     let (executor, reader) = (Arc::clone(&ports.executor), Arc::clone(&ports.reader));
     let observer = Observer::new(db.clone(), executor, reader, LIMITS);
@@ -265,7 +213,7 @@ fn compose(id: ProcessId, ports: &Ports, db: Db<Model>, denied: &BTreeSet<&'stat
     Server {
         id,
         humans: Arc::clone(&ports.humans),
-        access: access(denied),
+        access,
         ingester: Ingester {
             db: db.clone(),
             ingestion: Arc::clone(&ports.ingestion),
@@ -294,6 +242,15 @@ fn compose(id: ProcessId, ports: &Ports, db: Db<Model>, denied: &BTreeSet<&'stat
             timer: Arc::clone(&ports.timer),
             alerts: Arc::clone(&ports.alerts),
             settings: WATCHING,
+        }),
+        observed: Arc::new(Observed {
+            db: db.clone(),
+            secrets: Some(Arc::clone(&ports.ingestion)),
+            normaliser: Some(Arc::clone(&ports.normaliser)),
+            notifier: Arc::clone(&ports.notifier),
+            alerts: Arc::clone(&ports.alerts),
+            settings: observing,
+            memory: Arc::default(),
         }),
         orphans: Arc::clone(&ports.orphans),
         observer,
@@ -359,6 +316,12 @@ fn run(sim: &Arc<Sim>, ports: &Ports, server: &Server, loops: Loops) {
     if loops.dispatch {
         spawn(sim, id, async move {
             controller.run(std::future::pending()).await;
+        });
+    }
+    if loops.observed {
+        let observed = Arc::clone(&server.observed);
+        spawn(sim, id, async move {
+            observed.run(std::future::pending()).await;
         });
     }
     if loops.monitor {

@@ -306,8 +306,11 @@ fn problem_statuses(route: &Route) -> Vec<u16> {
         routes::Readiness::ID => return vec![503],
         _ => {}
     }
-    // 409: any request can meet a recovery start before its entry.
-    let mut statuses = vec![400, 401, 403, 404, 409, 500, 503];
+    let mut statuses = vec![400, 401, 403, 404, 500, 503];
+    // Any request can meet a recovery start before its entry; a view is then unavailable.
+    if !route.is_view() {
+        statuses.push(409);
+    }
     if route.has_key() {
         statuses.extend([412, 422, 428]);
     } else if route.mutates() {

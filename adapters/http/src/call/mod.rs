@@ -89,13 +89,14 @@ impl<'a, W: World> Accepted<'a, W> {
         parts: Parts,
         body: Body,
     ) -> Result<Self, Problem> {
+        let verification = headers::verification(route, &parts.headers)?;
         let query = query::read(route, parts.uri.query())?;
         Ok(Self {
             app,
             route,
             who,
             query,
-            verification: headers::verification(route, &parts.headers)?,
+            verification,
             role,
             params,
             request: parts

@@ -20,8 +20,10 @@ pub type Secret = Zeroizing<String>;
 
 /// A secret file's text, without what an editor puts around it.
 pub fn read(place: &str, file: &Path) -> Result<Secret, Refused> {
-    let bytes = bronzeward_files::read(file, Modes::Closed)
-        .map_err(|refusal| Refused::at(place, &refusal.rule().replace("server", "runner")))?;
+    let bytes = bronzeward_files::read(file, Modes::Closed).map_err(|refusal| {
+        let rule = refusal.rule().replace("server", "runner");
+        Refused::at(place, &format!("{rule} — that must be so, and is not"))
+    })?;
     let text = std::str::from_utf8(&bytes).unwrap_or_default();
     let text = text.trim_start_matches('\u{feff}');
     match text.trim_end_matches(['\r', '\n']) {

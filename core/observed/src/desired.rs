@@ -8,14 +8,17 @@ use bronzeward_words::talos::MachineType;
 use serde_json::{Value as Json, json};
 
 use crate::modules::ModuleSet;
+use crate::value::RESERVED;
 use crate::vertex::{Condition, Properties};
 
 const DOCUMENT: &str = "doc[";
 
 /// What a publication keeps for a machine, as JSON. `documents` are the values of its review.
 pub fn kept(documents: &[Json], machine_type: MachineType, kubernetes_version: &str) -> String {
+    let readable = |root: &&Json| !root.to_string().contains(RESERVED);
+    let documents = documents.iter().map(|root| Some(root).filter(readable));
     let kept = json!({
-        "documents": documents,
+        "documents": documents.collect::<Vec<_>>(),
         "machine_type": machine_type.as_str(),
         "kubernetes_version": kubernetes_version,
     });

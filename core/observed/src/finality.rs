@@ -155,7 +155,8 @@ pub fn judge(
             true => Outcome::Converged,
             false => Outcome::Diverged,
         },
-        read_at: input.read_at,
+        // A reader's clock that is ahead must not keep later rows from counting.
+        read_at: input.read_at.min(input.received_at.as_seconds()),
     })
 }
 

@@ -12,7 +12,7 @@ use serde_json::value::RawValue;
 
 use crate::limits::{DEPTH, NUMBER, TEXT_BYTES};
 use crate::secret::{holds_secret, looks_secret};
-use crate::value::{Value, kind_of};
+use crate::value::{RESERVED, Value, kind_of, whole_numbers};
 
 /// One row as a normaliser gave it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub fn payload(body: &str) -> Result<&str, FailureCode> {
     let body = body.trim_start_matches('\u{feff}');
     let body: Body<'_> = serde_json::from_str(body).map_err(|_| FailureCode::Result)?;
     match beyond(body.payload.get()) {
-        None => Ok(body.payload.get()),
+        None | Some(Beyond::Reserved) => Ok(body.payload.get()),
         Some(Beyond::Depth) => Err(FailureCode::InputDepth),
         Some(Beyond::Number) => Err(FailureCode::InputNumber),
     }
@@ -43,12 +43,14 @@ pub fn payload(body: &str) -> Result<&str, FailureCode> {
 pub(crate) enum Beyond {
     Depth,
     Number,
+    /// A member's name begins as [`RESERVED`], and nothing else is wrong.
+    Reserved,
 }
 
 /// Looks at the text, since a reader would already have rounded or run out of stack.
 pub(crate) fn beyond(json: &str) -> Option<Beyond> {
     let bytes = json.as_bytes();
-    let (mut at, mut depth) = (0, 0_usize);
+    let (mut at, mut depth, mut reserved) = (0, 0_usize, false);
     while let Some(byte) = bytes.get(at) {
         let start = at;
         at += 1;
@@ -58,6 +60,8 @@ pub(crate) fn beyond(json: &str) -> Option<Beyond> {
                     at += 1 + usize::from(*byte == b'\\');
                 }
                 at += 1;
+                let (text, rest) = (json.get(start..at), json.get(at..).unwrap_or_default());
+                reserved |= rest.trim_start().starts_with(':') && text.is_some_and(is_reserved);
             }
             b'[' | b'{' if depth == DEPTH => return Some(Beyond::Depth),
             b'[' | b'{' => depth += 1,
@@ -75,7 +79,12 @@ pub(crate) fn beyond(json: &str) -> Option<Beyond> {
             _ => {}
         }
     }
-    None
+    reserved.then_some(Beyond::Reserved)
+}
+
+fn is_reserved(quoted: &str) -> bool {
+    let decoded = || serde_json::from_str::<String>(quoted);
+    quoted[1..].starts_with(['$', '\\']) && decoded().is_ok_and(|name| name.starts_with(RESERVED))
 }
 
 /// Reads one collection of a result. `types` are those of its values.
@@ -89,7 +98,7 @@ pub fn part(rules: &impl Rules, types: Option<&BTreeMap<String, ValueKind>>, jso
         values: BTreeMap<String, Json>,
     }
     match beyond(json) {
-        Some(Beyond::Depth) => return Err(FailureCode::Row),
+        Some(Beyond::Depth | Beyond::Reserved) => return Err(FailureCode::Row),
         Some(Beyond::Number) => return Err(FailureCode::Number),
         None => {}
     }
@@ -142,18 +151,4 @@ fn typed(rules: &impl Rules, mut json: Json, kind: Option<ValueKind>) -> Result<
     let agrees = kind.is_none_or(|kind| kind == kind_of(&json));
     let agrees = rules.holds(Rule::TypesAgree, agrees);
     agrees.then_some(json).ok_or(FailureCode::Type)
-}
-
-/// A number without fraction is an integer, however it was spelled.
-fn whole_numbers(json: &mut Json) {
-    match json {
-        Json::Number(number) => {
-            if let Some(whole) = number.as_f64().filter(|number| number.fract() == 0.0) {
-                *json = Json::from(whole as i64);
-            }
-        }
-        Json::Array(items) => items.iter_mut().for_each(whole_numbers),
-        Json::Object(members) => members.values_mut().for_each(whole_numbers),
-        Json::Null | Json::Bool(_) | Json::String(_) => {}
-    }
 }

@@ -83,7 +83,10 @@ fn is_token(word: &str) -> bool {
         Some("s") => pair[1].len() == 24 && pair[1].bytes().all(|b| b.is_ascii_alphanumeric()),
         _ => false,
     };
-    let web_token = |three: &[&str]| three[0].contains("eyJ") && three[1].len() >= 3;
+    let web_token = |three: &[&str]| {
+        let mut pieces = three[0].split(['_', '-']);
+        pieces.any(|piece| piece.starts_with("eyJ")) && three[1].len() >= 3
+    };
     word.split_once("bwt_")
         .is_some_and(|(_, rest)| rest.len() >= 8)
         || parts.windows(2).any(of_openbao)

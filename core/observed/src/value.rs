@@ -4,6 +4,12 @@ use bronzeward_words::observed::ValueKind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 
+use crate::limits::NUMBER;
+
+/// The JSON library reads an object with a member of such a name as the JSON that this member
+/// holds as text. No value with one is taken: it would come back as another, or not at all.
+pub(crate) const RESERVED: &str = "$serde_json::private::";
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Value {
@@ -21,6 +27,10 @@ impl Value {
 
     pub fn present(mut json: Json) -> Self {
         json.sort_all_objects();
+        // Only a value as a whole can be declared a float.
+        if !json.is_number() {
+            whole_numbers(&mut json);
+        }
         Self::Present(json)
     }
 
@@ -62,5 +72,20 @@ pub fn types_agree(one: &Json, other: &Json) -> bool {
             .iter()
             .all(|(name, a)| other.get(name).is_none_or(|b| types_agree(a, b))),
         _ => kind_of(one) == kind_of(other),
+    }
+}
+
+/// A number without fraction is an integer, however it was spelled.
+pub(crate) fn whole_numbers(json: &mut Json) {
+    match json {
+        Json::Number(number) => {
+            let whole = |number: &f64| number.fract() == 0.0 && number.abs() <= NUMBER as f64;
+            if let Some(whole) = number.as_f64().filter(whole) {
+                *json = Json::from(whole as i64);
+            }
+        }
+        Json::Array(items) => items.iter_mut().for_each(whole_numbers),
+        Json::Object(members) => members.values_mut().for_each(whole_numbers),
+        Json::Null | Json::Bool(_) | Json::String(_) => {}
     }
 }

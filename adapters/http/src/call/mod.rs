@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 use std::sync::{Mutex, PoisonError};
 
-use axum::body::Body;
-use bronzeward_api::bodies::common::Page as WirePage;
+use axum::body::{Body, HttpBody as _};
+use bronzeward_api::bodies::common::{Nothing, Page as WirePage};
 use bronzeward_api::routes::{Endpoint, PathError, Route};
 use bronzeward_api::{Checked, Json};
 use bronzeward_core::principal::Actor;
@@ -24,8 +24,9 @@ use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Role;
 use bronzeward_words::id::{Id, Kind, RequestId, VerificationId};
 use bronzeward_words::name::Malformed;
-use http::HeaderMap;
+use http::header::CONTENT_TYPE;
 use http::request::Parts;
+use http::{HeaderMap, HeaderValue};
 
 use crate::answer::EpochReads;
 use crate::app::App;
@@ -294,6 +295,21 @@ impl<'a, W: World, E: Endpoint> Call<'a, W, E> {
         let json = body::read(&self.headers, sent, self.route.body_bytes).await?;
         let typed = body::typed(&json)?;
         self.admit(written, Some(&json), typed).await
+    }
+
+    /// Accepts a write whose body has no member and may be left out.
+    pub async fn write_nothing(&mut self) -> Result<Write<Nothing>, Refused>
+    where
+        E: Endpoint<Request = Nothing>,
+    {
+        let mut sent = self.accepted.take_body();
+        if sent.is_end_stream() {
+            let json = HeaderValue::from_static("application/json");
+            self.accepted.headers.insert(CONTENT_TYPE, json);
+            sent = Body::from("{}");
+        }
+        self.accepted.body = Mutex::new(sent);
+        self.write().await
     }
 
     /// Accepts a write that takes no body.

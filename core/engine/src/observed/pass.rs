@@ -36,7 +36,7 @@ fn key(action: &str, subject: &Subject) -> Key {
 
 enum Step {
     Move(Box<(Record, Record)>),
-    Begin(Opening, Option<Unconfirmed>),
+    Begin(Opening, Option<Box<Unconfirmed>>),
 }
 
 struct Due {
@@ -91,7 +91,8 @@ impl<R: Rules> Context<R> {
                 let opening = opening(&rules, &facts, count.as_ref(), needed, room > 0);
                 room -= i64::from(matches!(opening, Opening::Open(_)));
                 if opening != Opening::Nothing {
-                    let (machine, step) = (subject.machine, Step::Begin(opening, count));
+                    let (machine, step) =
+                        (subject.machine, Step::Begin(opening, count.map(Box::new)));
                     due.push(Due { key, machine, step });
                 }
             }

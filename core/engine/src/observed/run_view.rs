@@ -50,9 +50,9 @@ fn work_of<'m>(modules: &'m ModuleSet, terms: &Terms) -> Option<&'m Work> {
     trigger.map(|trigger| &trigger.work)
 }
 
-async fn files_of<'w>(
+async fn files_of(
     rows: &mut impl StoreReads,
-    works: [Option<&'w Work>; 2],
+    works: [Option<&Work>; 2],
 ) -> Result<(FilesNamed, BTreeMap<String, Vec<u8>>), StoreError> {
     let mut wanted = FilesNamed(Default::default());
     for work in works.into_iter().flatten() {

@@ -241,7 +241,8 @@ impl<'f> Actions<'f> {
                 return None;
             }
             (Ok(_), Some(_)) => {
-                let message = "it is deeper than 64 levels, or has a number beyond ±(2^53−1)";
+                let message = "it is deeper than 64 levels, has a number beyond ±(2^53−1), or a member \
+                               named `$serde_json::private::…`";
                 self.folder.flaw(&path, 1, Size, message);
                 return None;
             }

@@ -9,6 +9,7 @@ use super::files::Folder;
 use super::item::Item;
 use super::manifest::Module;
 use super::{ModuleSet, Outline, assets};
+use crate::value::RESERVED;
 
 /// What is the installation's own and no module's.
 const SETTINGS: &str = "bronzeward.toml";
@@ -73,8 +74,19 @@ pub fn read(files: &[File], evaluator: &str) -> Read {
         files: folder.marks(),
         unused: folder.unused(),
     };
+    if folder.flaws().is_empty() && !reads_back(&read.modules) {
+        let message = format!("a value is too deep, or has a member named `{RESERVED}…`");
+        folder.flaw(SETTINGS, 1, ModuleRule::Type, message);
+    }
     read.flaws = folder.flaws();
     read
+}
+
+/// Modules that are stored and cannot be read again would stop everything, their successors too.
+fn reads_back(modules: &ModuleSet) -> bool {
+    let stored = serde_json::to_string(modules);
+    let read = stored.and_then(|stored| serde_json::from_str::<ModuleSet>(&stored));
+    read.is_ok_and(|read| read == *modules)
 }
 
 fn identities(list: Option<&Item<'_>>, read: &mut Read) -> BTreeSet<String> {

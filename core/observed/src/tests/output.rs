@@ -176,3 +176,28 @@ fn what_only_resembles_a_secret_is_kept() {
         assert_eq!(value.json(), values.get(name), "{name}");
     }
 }
+
+#[test]
+fn a_member_that_the_json_library_would_read_as_something_else_fails_its_collection() {
+    let row = |size: &str| format!(r#"[{{"key": "k", "values": {{"size": {size}}}}}]"#);
+    for name in ["$serde_json", "\\u0024serde_json", "$serde\\u005fjson"] {
+        let size = format!(r#"{{"{name}::private::RawValue" : "\"large\""}}"#);
+        assert_eq!(part(&ALL, None, &row(&size)), Err(FailureCode::Row));
+        assert!(payload(&format!("{{\"payload\": {size}}}")).is_ok());
+    }
+    assert!(part(&ALL, None, &row(r#""$serde_json::private::RawValue""#)).is_ok());
+}
+
+#[test]
+fn whole_numbers_inside_a_value_are_integers_on_both_sides() {
+    assert_eq!(
+        Value::present(json!([1.0, 2.5])),
+        Value::Present(json!([1, 2.5]))
+    );
+    assert_eq!(Value::present(json!(1.0)).kind(), ValueKind::Float);
+}
+
+#[test]
+fn a_host_name_with_the_first_letters_of_a_web_token_inside_is_no_secret() {
+    assert!(!crate::secret::holds_secret("v1.keyJar.example.com"));
+}

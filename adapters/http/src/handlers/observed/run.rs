@@ -154,7 +154,7 @@ pub async fn take<W: World>(
 pub async fn start<W: World>(
     mut call: Call<'_, W, routes::StartObservationRun>,
 ) -> Handled<routes::StartObservationRun> {
-    let write = call.write().await?;
+    let write = call.write_nothing().await?;
     let reply = call.reply();
     let transactions = call.app.observed.transactions().await;
     let answer = transactions.start_run(&write.admitted, call.at.run, |view| {
@@ -178,7 +178,7 @@ pub async fn end<W: World>(
 pub async fn take_read<W: World>(
     mut call: Call<'_, W, routes::TakeVerificationRead>,
 ) -> Handled<routes::TakeVerificationRead> {
-    let write = call.write().await?;
+    let write = call.write_nothing().await?;
     let reply = call.reply();
     let transactions = call.app.observed.transactions().await;
     let answer = transactions.take_read(&write.admitted, call.at.run, |taken| {

@@ -23,10 +23,13 @@ const TABLE: &str = "
 409 recovery-mode-active
 412 precondition-failed
 412 epoch-mismatch
+413 content-too-large
+415 unsupported-media-type
 422 validation-failed
 422 idempotency-key-reused
 428 precondition-required
 428 idempotency-key-required
+429 too-many-requests
 500 internal-error
 501 not-implemented
 503 dependency-unavailable

@@ -92,8 +92,8 @@ pub fn is_final(code: ProblemCode) -> bool {
         | ProblemCode::IdempotencyKeyReused
         | ProblemCode::PreconditionRequired
         | ProblemCode::ContentTooLarge
-| ProblemCode::UnsupportedMediaType
-| ProblemCode::TooManyRequests
-| ProblemCode::IdempotencyKeyRequired => true,
+        | ProblemCode::UnsupportedMediaType
+        | ProblemCode::TooManyRequests
+        | ProblemCode::IdempotencyKeyRequired => true,
     }
 }

@@ -57,11 +57,12 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .await?
         .items
         .pop();
-    let (mut machine, mut names, timeline, readings) = tokio::try_join!(
+    let (mut machine, mut names, timeline, readings, mut decisions) = tokio::try_join!(
         visit.read(routes::ReadMachine::new(id)),
         Names::read(&visit),
         timeline(&visit, id),
         visit.page(routes::ListObservations::new(id), &[], "", 5),
+        UnderWay::read(&visit),
     )?;
     behind::ignore_form(&visit, std::slice::from_mut(&mut machine), &plans).await?;
     let people = timeline
@@ -77,7 +78,6 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .chain(machine.applied.iter().map(|applied| applied.release))
         .collect();
     names.learn_releases(&visit, releases).await?;
-    let mut decisions = UnderWay::read(&visit).await?;
     decisions.items.retain(|one| one.desired.id == id.as_str());
     let gone = names.is_decommissioned(id);
     let running = last

@@ -9,23 +9,32 @@ use bronzeward_core::operation::attempt::{Recorded, ResponseClass};
 use bronzeward_core::principal::Principal;
 use bronzeward_core::recovery::Installation;
 use bronzeward_core::request::{Fingerprint, IdempotencyKey};
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::Alert;
 use bronzeward_engine::ports::store::{
     DependencyRow, EntryKind, EntryOfDraft, EntryRow, ImportBaseRow, NewAccounting, NewAdoption,
+    ObservedState, Verdict,
 };
 use bronzeward_engine::rows::{ClaimRow, DraftRow, MachineRow, MachineStateRow, PlanStateRow};
 use bronzeward_machineconfig::secret::generation::GenerationPath;
+use bronzeward_observed::collection::Collection;
+use bronzeward_observed::compare::Finding;
+use bronzeward_observed::decision::Decision;
+use bronzeward_observed::finality::Verification;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
-    AttemptId, DraftId, EpochId, ImportBaseRevisionId, MachineId, PrincipalId,
+    AttemptId, DraftId, EpochId, ImportBaseRevisionId, MachineId, ModuleSetId, OperationId,
+    PrincipalId,
 };
 
 use crate::pg::Row;
+use crate::ports::cloud::Report;
 use crate::sched::ProcessId;
 use crate::store::authoring::{Act, Head, Idempotent, References, TokenOf};
 use crate::store::execution::{
     Alerted, ApprovalRecord, AttemptRow, Drift, Operation, PlanRecord, Release, ResponseRecord,
 };
+use crate::store::observed::{KeptInput, KeptRow, KeptRun, Modules};
 
 /// A row before and after.
 #[derive(Debug)]
@@ -71,6 +80,16 @@ pub enum Change {
     DependencyAlert(Changed<Alerted>),
     /// The dependency monitor's row.
     Monitor(Changed<Progress>),
+    ObservedState(Changed<ObservedState>),
+    Modules(Changed<Modules>),
+    Input(Changed<KeptInput>),
+    Collection(Changed<Collection>),
+    /// A row of a collection.
+    Resource(Changed<KeptRow>),
+    Decision(Changed<Decision>),
+    Verdict(Changed<Verdict>),
+    Run(Changed<KeptRun>),
+    Verification(Changed<Verification>),
 }
 
 /// Something that no commit records.
@@ -107,6 +126,21 @@ pub enum Outside {
     Answered(Box<Answered>),
     /// An operator was alerted.
     Alerted { process: ProcessId, alert: Alert },
+    /// A sender was told that its report is stored under this sequence.
+    Acknowledged(Arc<Report>, i64),
+    /// A server answered with the view of differences.
+    Viewed(Findings),
+    /// A runner began the commands of a run.
+    Worked(OperationId),
+}
+
+/// The differences of one context, each with its action.
+#[derive(Debug)]
+pub struct Findings {
+    pub modules: Option<ModuleSetId>,
+    pub revision: i64,
+    pub as_of: DbTime,
+    pub findings: Vec<(String, Finding)>,
 }
 
 /// What a request under a key was answered.

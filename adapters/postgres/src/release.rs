@@ -210,6 +210,7 @@ impl<M: Access> ReleaseReads for PgRows<M> {
         use operation::dsl;
         let query = dsl::operation
             .filter(dsl::cluster_id.eq(cluster.to_string()))
+            .filter(dsl::machine_id.is_not_null())
             .filter(dsl::state.eq_any(HOLDING))
             .order(dsl::id)
             .select((dsl::machine_id.assume_not_null(), dsl::id));
@@ -247,6 +248,7 @@ impl PgTx {
             ciphertext_digest: Digest::of(new.ciphertext.as_str().as_bytes()),
             validation_result: "passed",
             validated_at: new.validated_at,
+            desired: Some(new.desired.clone()),
         })?;
         insert!(self, dependency_encryption {
             (release_id, machine_id): (of, new.machine),

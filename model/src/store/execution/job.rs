@@ -10,8 +10,8 @@ use bronzeward_engine::ports::store::{
     Paged, Read, Save, Unended, Written,
 };
 use bronzeward_engine::rows::OperationRow;
-use bronzeward_words::OperationKind::{self, Adopt, Ingest, Publish};
-use bronzeward_words::id::{DraftId, OperationId};
+use bronzeward_words::OperationKind::{self, Action, Adopt, Ingest, Publish};
+use bronzeward_words::id::{DraftId, MachineId, OperationId};
 
 use crate::change::watched;
 use crate::pg::session::Session;
@@ -39,13 +39,14 @@ kept!(Operation as "operation", |id: OperationId, of| {
         "operation_classification": of.row.classified.is_none() || of.row.state == "unresolved",
         "operation_outcome": has_its_outcome(&of.row),
         "operation_owner": !(of.row.state == "running" || holds(&of.row.state))
+            || of.row.kind == Action
             || (of.row.fence.is_some() && of.row.lease_until.is_some()),
         "operation_state": has_its_state(&of.row),
     }
     unique {
         "operation_plan_key": of.row.plan,
         "operation_claim_key": of.row.claim,
-        "operation_scope_holder": of.holds_scope().then_some(of.row.machine),
+        "operation_scope_holder": of.row.machine.filter(|_| of.holds_scope()),
         "operation_rollout_holder": of.holds_scope().then_some(of.row.cluster),
         "operation_active_publish": of.active(Publish),
         "operation_active_ingest": of.active(Ingest),
@@ -67,6 +68,7 @@ fn has_its_state(row: &OperationRow) -> bool {
         Publish => matches!(state, "queued" | "running" | "succeeded" | "failed"),
         Ingest => matches!(state, "running" | "succeeded" | "failed"),
         Adopt => state == "completed",
+        Action if matches!(state, "staged" | "rejected") => false,
         _ => holds(state) || matches!(state, "completed" | "rejected" | "failed" | "cancelled"),
     }
 }
@@ -82,6 +84,10 @@ fn has_its_outcome(row: &OperationRow) -> bool {
 impl Operation {
     pub fn holds_scope(&self) -> bool {
         holds(&self.row.state) && !self.retired
+    }
+
+    pub fn carries_plan_on(&self, machine: MachineId) -> bool {
+        self.holds_scope() && self.row.plan.is_some() && self.row.machine == Some(machine)
     }
 
     /// The draft revision of a job of this kind that has not ended.
@@ -106,7 +112,7 @@ impl Read<OperationOf, OperationId> for Session {
         let what = match of {
             OperationOf::Plan(_) => "read a plan's operation",
             OperationOf::Claim(_) => "read a claim's operation",
-            OperationOf::Scope(_) => "read scope holder",
+            OperationOf::Scope(_) | OperationOf::PlanOn(_) => "read scope holder",
             OperationOf::Rollout(_) => "read rollout holder",
             OperationOf::Draft(_) => "read active publication",
             OperationOf::Queue => "look for a publication",
@@ -124,6 +130,7 @@ impl Read<OperationOf, OperationId> for Session {
                 OperationOf::Scope(id) => {
                     all.find(|it| it.row.machine == Some(id) && it.holds_scope())
                 }
+                OperationOf::PlanOn(id) => all.find(|it| it.carries_plan_on(id)),
                 OperationOf::Rollout(id) => all.find(|it| it.row.cluster == id && it.holds_scope()),
                 OperationOf::Draft(id) => all
                     .filter(|it| it.active(Publish).is_some_and(|(draft, _)| draft == id))
@@ -143,11 +150,13 @@ impl Find<Unended, OperationRow> for Session {
             Unended::Jobs => "read unended jobs",
             Unended::Ingestion(..) => "look for an ingestion",
             Unended::OfPlans => "read open operations",
+            Unended::Holding => "read holders",
         };
         let is = |of: &Operation| match *which {
             Unended::Jobs => of.active(Publish).or(of.active(Ingest)).is_some(),
             Unended::Ingestion(draft, revision) => of.active(Ingest) == Some((draft, revision)),
-            Unended::OfPlans => of.holds_scope(),
+            Unended::OfPlans => of.holds_scope() && of.row.plan.is_some(),
+            Unended::Holding => of.holds_scope(),
         };
         self.select(what, |of: &Operation| is(of).then(|| of.row.clone()))
             .await

@@ -7,10 +7,11 @@ use bronzeward_engine::ports::store::ObservedState;
 use bronzeward_words::observed::DecisionState::{
     Approved, AwaitingApproval, Finalized, Possible, Queued, Rejected,
 };
+use bronzeward_words::observed::Mode;
 use serde_json::json;
 
 use super::SEEN;
-use super::folder::{Edition, RESIZE};
+use super::folder::{Edition, RESIZE, RIVAL};
 use crate::people::hand::Hand;
 use crate::ports::cloud::SECRETS;
 use crate::ports::normaliser::stamp;
@@ -30,6 +31,16 @@ impl Hand {
         (0..2).find(|build| stamp(*build) == modules.row.evaluator)
     }
 
+    /// Two automatic actions undo each other's work for as long as the modules have both.
+    fn actions_take_turns(&self) -> bool {
+        let id = self.observed_state().modules;
+        let state = self.sim.state();
+        let modules = id.and_then(|id| state.db.tables.observed.modules.get(SEEN, &id));
+        let rival = modules.and_then(|of| of.definitions.subscribers.get(RIVAL));
+        let trigger = rival.and_then(|rival| rival.trigger.as_ref());
+        trigger.is_some_and(|trigger| trigger.mode == Mode::Auto)
+    }
+
     /// After an upgrade the modules are brought in again, or the former evaluator is named.
     pub(super) async fn keeps_modules(self) {
         let mut edition = Edition::drawn(&mut self.sim.state().rng);
@@ -41,6 +52,7 @@ impl Hand {
                     self.sim.state().install_evaluator(former);
                     continue;
                 }
+                Some(_) if self.rests() && self.actions_take_turns() => edition.rival = false,
                 _ if self.rests() => continue,
                 Some(former) if former == build && self.slips(100) => {
                     self.sim.state().install_evaluator(1 - build);

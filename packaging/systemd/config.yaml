@@ -106,6 +106,13 @@ execution:                              # sending approved changes, and reading 
   #   verificationDeadline: 10m         # until the change must have been seen
   #   maxAttempts: 3                    # requests to one machine
 
+# observed:                             # what outside systems report
+#   ceiling: approval                   # or observe; auto lets modules run commands without a person
+#   confirmations: 1                    # reads that must show a difference before its decision opens
+#   automaticOncePer: 24h               # a further automatic run on one thing asks a person; off unless set
+#   worker: FILE                        # the evaluator of normalisers, if not the newest renderer
+#   interval: 10s                       # how often decisions are looked at
+
 # operations:                           # probes and metrics, without a credential
 #   listen: 127.0.0.1:9464              # keep it off public networks
 #   interval: 15s                       # how long counts and answers of peers are kept

@@ -52,6 +52,7 @@ VALUES: dict[str, Any] = {
     "config.renderer": {"memory": "300MiB"},
     "config.ingestion": {"lease": "21s"},
     "config.execution": {"driftInterval": "13m"},
+    "config.observed": {"ceiling": "observe"},
     "config.operations.interval": "17s",
     "config.operations.drain": "8s",
     "config.log": {"format": "text"},

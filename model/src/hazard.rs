@@ -127,6 +127,15 @@ impl Hazard {
         }
     }
 
+    /// The most steps of the healed phase. After a late restore, runs wait for the whole recovery
+    /// and then go one by one, while every server looks at each list that comes.
+    pub const fn healing(self) -> u64 {
+        match self {
+            Hazard::Observed => 40_000,
+            _ => 20_000,
+        }
+    }
+
     /// How much more often than its habit somebody does this.
     pub const fn zeal(self, doing: Doing) -> u32 {
         match (self, doing) {

@@ -133,8 +133,6 @@ pub fn in_a_world<T>(act: impl FnOnce() -> T) -> Result<T, String> {
     })
 }
 
-/// The most steps of the healed phase.
-const HEALING: u64 = 20_000;
 /// How often the healed world is looked at for being at rest, in steps.
 const GLANCE: u64 = 100;
 /// How long the healed world is left to itself at most.
@@ -255,12 +253,13 @@ fn heal(
         start(run, sim);
     }
     let (from, until) = (run.steps, run.now() + QUIET);
+    let most = sim.state().hazard.healing();
     while run.now() < until {
         let rested = run.steps - from;
         if rested > 0 && rested.is_multiple_of(GLANCE) && judges.at_the_end(&sim.state()).is_ok() {
             return End::Clean;
         }
-        if run.steps - from > HEALING {
+        if run.steps - from > most {
             return End::Restless(restless(judges, sim));
         }
         if let Some(end) = step(run, sim, judges) {

@@ -79,12 +79,12 @@ fn each(
     });
 }
 
-/// Runs the seeds of a range; `tell` is called now and then with how many are done.
+/// Runs the seeds of a range; `tell` is called now and then with those that are done.
 pub fn sweep(
     genesis: &Genesis,
     seeds: std::ops::Range<u64>,
     setting: &Setting,
-    tell: &(dyn Fn(u64) + Sync),
+    tell: &(dyn Fn(&Report) + Sync),
 ) -> Report {
     let whole = Mutex::new(Report::default());
     let until = AtomicU64::new(seeds.end);
@@ -92,7 +92,7 @@ pub fn sweep(
         let mut whole = whole.lock().unwrap_or_else(PoisonError::into_inner);
         whole.join(outcome.into());
         if whole.seeds.is_multiple_of(100) {
-            tell(whole.seeds);
+            tell(&whole);
         }
     });
     whole.into_inner().unwrap_or_else(PoisonError::into_inner)

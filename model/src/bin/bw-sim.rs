@@ -51,7 +51,7 @@ enum Command {
         /// What every seed is about, instead of what it draws.
         #[arg(long)]
         hazard: Option<String>,
-        /// Writes the figures to this file, where every seed was clean.
+        /// Writes the figures into this folder, where every seed was clean.
         #[arg(long)]
         record: Option<PathBuf>,
     },
@@ -202,10 +202,13 @@ fn gate(
 ) -> Result<bool, String> {
     let began = Instant::now();
     say(format_args!("seeds 0 to {}", seeds.saturating_sub(1)));
-    let report = sweep(genesis, 0..seeds, setting, &|done| {
+    let report = sweep(genesis, 0..seeds, setting, &|so_far| {
+        let done = so_far.seeds;
         let spent = began.elapsed().as_secs_f64();
         let left = spent / done as f64 * (seeds.saturating_sub(done)) as f64;
-        eprint!("\r{done} of {seeds} seeds, {left:.0} s left ");
+        let first = so_far.failed.keys().next();
+        let amiss = first.map_or(String::new(), |seed| format!("seed {seed} is not clean, "));
+        eprint!("\r{done} of {seeds} seeds, {amiss}{left:.0} s left ");
     });
     eprintln!();
     let figures = figures(&report, began.elapsed().as_secs_f64());
@@ -218,9 +221,12 @@ fn gate(
         clean &= report.seen.all(seeds, setting.hazard, &say);
         clean &= witness::all(genesis, &say);
     }
-    if let Some(file) = record.filter(|_| clean) {
-        let text = format!("./dev sim --seeds {seeds} --record\n{figures}\n");
-        let written = std::fs::write(file, text);
+    if let Some(folder) = record.filter(|_| clean) {
+        let about = |before| (setting.hazard).map(|it| format!("{before}{}", it.name()));
+        let [option, suffix] = [" --hazard ", "-"].map(|before| about(before).unwrap_or_default());
+        let file = folder.join(format!("last-sweep{suffix}.txt"));
+        let text = format!("./dev sim{option} --seeds {seeds} --record\n{figures}\n");
+        let written = std::fs::write(&file, text);
         written.map_err(|error| format!("{}: {error}", file.display()))?;
     }
     Ok(clean)

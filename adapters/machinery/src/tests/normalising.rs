@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bronzeward_engine::ports::normaliser::{
     Evaluation, Normaliser, NormaliserError, NormaliserFlaw,
@@ -275,12 +275,19 @@ async fn the_stamp_is_that_of_the_last_program_that_started() {
         std::os::unix::fs::symlink(program, &path).expect("linked");
     };
     let evaluator = MachineryNormaliser::new(patient(&path));
+    let before_the_failure = Instant::now();
     assert_eq!(evaluator.stamp().await, Err(NormaliserError::Unavailable));
     install(&worker());
+    let first = loop {
+        match evaluator.stamp().await {
+            Ok(stamp) => break stamp,
+            Err(why) => assert_eq!(why, NormaliserError::Unavailable),
+        }
+        assert!(before_the_failure.elapsed() < 30 * PAUSE, "never started");
+        tokio::time::sleep(PAUSE / 20).await;
+    };
     // Every read of a view asks, and must not start a process each time.
-    assert_eq!(evaluator.stamp().await, Err(NormaliserError::Unavailable));
-    tokio::time::sleep(PAUSE).await;
-    let first = evaluator.stamp().await.expect("started");
+    assert!(before_the_failure.elapsed() >= PAUSE);
 
     install(&worker().with_file_name("renderer-worker-v1.12"));
     assert_eq!(evaluator.stamp().await.as_ref(), Ok(&first));

@@ -3,7 +3,7 @@
 //! The API's routes and the simulator's people both take these from here.
 
 use crate::Role;
-use Wake::{Dispatch, Observed, Publication};
+use Wake::{App, Dispatch, Observed, Publication};
 
 /// What a committed transaction makes worth looking at, for the loops of this process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -14,6 +14,8 @@ pub enum Wake {
     Dispatch,
     /// An input waits, or decisions are to be looked at.
     Observed,
+    /// An instruction waits for the steward.
+    App,
 }
 
 /// What an act does.
@@ -108,6 +110,16 @@ acts! {
     RUN_STARTED = "run-started" by Viewer | Author | Publisher;
     RUN_ENDED = "run-ended" by Viewer | Author | Publisher, wakes(Observed);
     READ_TAKEN = "read-taken" by RecoveryAdmin | Viewer | Author | Publisher;
+    HOST_ENROLLED = "host-enrolled" by Author, humans_only;
+    HOST_REPORTED_LOST = "host-reported-lost" by RecoveryAdmin, humans_only, wakes(App);
+    APP_CREATED = "app-created" by Author, wakes(App);
+    APP_SETTINGS_CHANGED = "app-settings-changed" by Author, wakes(App);
+    APP_RESCUED = "app-rescued" by RecoveryAdmin, humans_only, wakes(App);
+    APP_CLEARED = "app-cleared" by Publisher | Approver, wakes(App);
+    APP_DELETED = "app-deleted" by Approver, humans_only, wakes(App);
+    MOVE_REQUESTED = "move-requested" by Publisher, wakes(App);
+    MOVE_APPROVED = "move-approved" by Approver, humans_only, wakes(App);
+    MOVE_ABORTED = "move-aborted" by Publisher | Approver | RecoveryAdmin, wakes(App);
     // The token tool does these; no role may ask for them.
     TOKEN_ISSUED = "token-issued";
     TOKEN_ROTATED = "token-rotated";

@@ -1,6 +1,7 @@
 //! The words that every other crate shares: identifiers, digests, names, and the safety rules.
 
 mod acts;
+pub mod apps;
 pub mod canonical;
 pub mod digest;
 mod drift;

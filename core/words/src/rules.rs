@@ -826,6 +826,168 @@ rules! {
     EveryEndStated: Decision;
     /// Without it equal values end work.
     EndedByProof: Carrier::Type;
+
+    // ---- custody of apps ----
+
+    /// Without it the later of two writers that read one revision overwrites the earlier.
+    CustodyAsRead: Guard;
+    /// Without it a move is both confirmed and given up.
+    CustodyKind: Decision;
+    /// Without it what was meant for a move that has ended is done to the next one.
+    CustodySameMove: Decision;
+    /// Without it an app is given away while it runs.
+    CustodyProof: Carrier::Type;
+    /// Without it a patrol parks the lineage of a tenure that is starting.
+    PrefixNamedFirst: Decision;
+    /// Without it what a listing's later pages hold is left behind.
+    WholeListing: Decision;
+    /// Without it a server that still runs on a replaced database directs apps.
+    StewardEpoch: Decision;
+    /// Without it an old copy of the control bucket lets a former host start the app.
+    CustodyNeverBack: Decision;
+    /// Without it an agent that is too old for the deployment starts apps.
+    AgentProtocol: Decision;
+    /// Without it an app has two moves that have not ended.
+    OneOpenMove: Schema("app_move_open");
+
+    // ---- tenures ----
+
+    /// Without it any host that knows of an app starts it.
+    CustodianBegins: Decision;
+    /// Without it a tenure begins in an app that is being closed for good.
+    BeginKinds: Decision;
+    /// Without it a program takes writes for which no loss could ever be named.
+    BeginBeforeLaunch: Decision;
+    /// Without it a file that a dead process sent lands on that of the next tenure.
+    LineagePerTenure: Decision;
+    /// Without it a first try that lands late replaces what its repetition stored.
+    SameBytes: Decision;
+    /// Without it an app starts from a lineage that was never complete.
+    StoredCopyOnly: Decision;
+    /// Without it a host takes up its own disk although another has written since.
+    DiskOfLastTenure: Decision;
+    /// Without it a disk that lost writes in a power cut is preferred to the bucket.
+    DiskOfThisBoot: Decision;
+    /// Without it a copy that was put in place in part is taken up as the app's data.
+    TagLast: Decision;
+    /// Without it an empty lineage becomes the stored copy.
+    OpenAfterFirstFile: Decision;
+    /// Without it the stored copy is parked before its successor is complete.
+    StoredCopyKept: Decision;
+    /// Without it a tenure is closed with writes that only its disk has.
+    StoredBeforeClosed: Decision;
+    /// Without it clients write for as long as the first files take, and none of it is stored.
+    TrafficAfterOpen: Decision;
+    /// Without it nobody learns that writes may be gone.
+    LossNamed: Decision;
+    /// Without it only the last of the tenures that shared a lost disk is named.
+    LossNamesUnsaved: Decision;
+    /// Without it a program writes on after its agent has died.
+    ProgramEndsWithAgent: Decision;
+    /// Without it a broken program is launched without end, and nobody is told.
+    LaunchesCounted: Decision;
+
+    // ---- restoring ----
+
+    /// Without it a merged file that begins before the full file's end is left out.
+    PlanOverlaps: Decision;
+    /// Without it a start ends at a missing file, without the writes behind it.
+    PlanRefusesGap: Decision;
+    /// Without it a lineage whose first file was replaced cannot be restored.
+    PlanNewestFull: Decision;
+    /// Without it a start accepts fewer changes than the closed tenure had stored.
+    ListPosition: Decision;
+    /// Without it a stored copy without a database is refused for ever.
+    FirstTransaction: Decision;
+    /// Without it a damaged file is unpacked.
+    FileVerified: Decision;
+    /// Without it a damaged database is launched on.
+    DatabaseChecked: Decision;
+
+    // ---- moving ----
+
+    /// Without it an app that no longer answers is stopped for a move, with no way back.
+    SourceAnswers: Decision;
+    /// Without it an app is stopped on the word of a target that has long been silent.
+    ReadinessFresh: Decision;
+    /// Without it a cutover runs with settings or tries that its approver never saw.
+    InputsApproved: Decision;
+    /// Without it a cutover begins that is known to outlast its window.
+    WindowAdmits: Decision;
+    /// Without it nobody is served for as long as a target keeps trying.
+    DeadlineKept: Decision;
+    /// Without it a target takes from a lane what a dead process put there later.
+    ListByVersion: Decision;
+    /// Without it a lane is written to after it was cleared.
+    LaneWithinUntil: Decision;
+    /// Without it a repeated request reaches a lane after it was cleared.
+    SignedWhenSent: Decision;
+    /// Without it a program that answers too late passes its trial.
+    TrialInTime: Decision;
+    /// Without it a program that ends soon after its first answer passes its trial.
+    TrialTwice: Decision;
+    /// Without it whoever holds the program's port answers for it.
+    OwnProcessAnswers: Decision;
+    /// Without it a move is confirmed while the target has stored nothing.
+    ConfirmAfterOpen: Decision;
+    /// Without it the source takes an app back that runs on the target.
+    TakenBackUnbegun: Decision;
+    /// Without it what the source stored is parked before the move is confirmed.
+    SourceDataKept: Decision;
+    /// Without it clients are served by a host that is still on trial.
+    TrafficAfterConfirm: Decision;
+    /// Without it settings change between a move's checks and its arrival.
+    SettingsHold: Decision;
+
+    // ---- stopping ----
+
+    /// Without it a process that left its parent goes on writing.
+    WholeTreeStopped: Decision;
+    /// Without it a process that has the database open does not hold a handover up.
+    NoOpenFiles: Decision, masked by WholeTreeStopped;
+    /// Without it an agent hands over an app that its predecessor never finished closing.
+    StopSeen: Decision;
+
+    // ---- lost hosts ----
+
+    /// Without it the apps of a host that is only silent start a second time.
+    PowerOffProved: Decision;
+    /// Without it what a lost target wrote on trial is gone unnamed.
+    LostTenuresNamed: Decision;
+    /// Without it a lost host that is switched on again starts what it had.
+    LostHostRunsNothing: Decision, masked by CustodianBegins;
+    /// Without it a host is given up with apps that the person was not shown.
+    StakesAsShown: Decision;
+
+    // ---- parking ----
+
+    /// Without it a chore is done while requests for its extent may still land.
+    HorizonWaited: Decision;
+    /// Without it a version is deleted of which there is no parked copy.
+    CopiedBeforeDeleted: Decision;
+    /// Without it each deletion leaves a marker that needs a further chore.
+    ExactVersions: Decision;
+    /// Without it a chore takes the list of an earlier one for its own.
+    ChoreOwnFolder: Decision;
+    /// Without it a chore's wait begins anew with each agent process.
+    EvidenceKept: Decision;
+    /// Without it a chore deletes whatever a stored list names.
+    ExtentHolds: Decision;
+    /// Without it a lane's chore is done while its pusher may still send.
+    LaneEvidence: Decision;
+    /// Without it what lands after its chore was done is never parked.
+    PatrolRuns: Decision;
+    /// Without it what lands in a lane after its chore was done is never parked.
+    PatrolLanes: Decision;
+    /// Without it a deleted app's data stay where they are.
+    EveryPrefixParked: Decision;
+}
+
+impl Rule {
+    /// The rules of apps end the list. The simulator of hosts drops them, that of machines the others.
+    pub fn is_of_apps(self) -> bool {
+        self >= Rule::CustodyAsRead
+    }
 }
 
 #[cfg(test)]

@@ -69,6 +69,14 @@ kinds! {
     ModuleSet ModuleSetId "ocf",
     Decision DecisionId "dcn",
     Verification VerificationId "ver",
+    App AppId "app",
+    Host HostId "hst",
+    Move MoveId "mov",
+    Stay StayId "sty",
+    Lineage LineageId "lin",
+    AppSettings AppSettingsId "ast",
+    Chore ChoreId "chr",
+    Instruction InstructionId "ins",
 }
 
 macro_rules! any_of {

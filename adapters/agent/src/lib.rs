@@ -1,0 +1,1 @@
+//! The program on the hosts: its configuration, and its parts put together.

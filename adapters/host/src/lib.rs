@@ -1,0 +1,1 @@
+//! What an agent asks of its machine: folders, namespaces, ports.

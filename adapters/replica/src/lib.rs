@@ -1,0 +1,1 @@
+//! The worker that packs and unpacks an app's database.

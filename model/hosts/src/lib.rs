@@ -1,0 +1,1 @@
+//! The simulator of apps: agents and stewards over simulated hosts and buckets.

@@ -5,6 +5,7 @@
 //! that a node answered. The paths of secret values at OpenBao stand in `dependency` alone.
 
 pub mod act;
+pub mod app;
 pub mod approval;
 pub mod cluster;
 pub mod common;
@@ -12,9 +13,12 @@ pub mod dependency;
 pub mod draft;
 pub mod drift;
 pub mod head;
+pub mod host;
 pub mod identity;
 pub mod ingestion;
+pub mod instruction;
 pub mod machine;
+pub mod moves;
 pub mod observed;
 pub mod operation;
 pub mod plan;

@@ -58,6 +58,15 @@ pub struct Server {
     /// Absent from the answers of earlier versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub peers: Option<Peers>,
+    /// Absent where the server keeps no apps.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub apps: Option<ServerApps>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct ServerApps {
+    /// The public half of the hosts' `age` key, to which an app's secret variables are encrypted.
+    pub recipient: String,
 }
 
 /// How those answered lately without whom a process is still ready: `ok`, or a word for what is

@@ -15,7 +15,7 @@ use bronzeward_words::{Action, Role};
 
 pub use endpoint::{Endpoint, PathError};
 pub(crate) use endpoint::{PathParameter, endpoints};
-pub(crate) use row::{BY_CLUSTER, BY_MACHINE, BY_RELEASE, ORDER};
+pub(crate) use row::{BY_CLUSTER, BY_HOST, BY_MACHINE, BY_RELEASE, ORDER};
 
 /// The features in the order of the API's document.
 macro_rules! table {
@@ -43,6 +43,9 @@ table! {
     recovery::routes,
     dependency::routes,
     observed::routes,
+    host::routes,
+    app::routes,
+    moves::routes,
     identity::routes,
     server::routes,
     recovery::acts,

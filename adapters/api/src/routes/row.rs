@@ -8,6 +8,7 @@ use super::{Access, Body, Manners, Parameter, Route, Start, Success, Verb};
 
 pub(crate) const BY_MACHINE: Parameter = Parameter::Identifier("machine", &["mch"]);
 pub(crate) const BY_CLUSTER: Parameter = Parameter::Identifier("cluster", &["cl"]);
+pub(crate) const BY_HOST: Parameter = Parameter::Identifier("host", &["hst"]);
 pub(crate) const BY_RELEASE: Parameter = Parameter::Identifier("release", &["rel"]);
 /// Without it a list is in the order of its identifiers; a timeline and the acts, oldest first.
 pub(crate) const ORDER: Parameter = Parameter::Choice("order", &["oldest", "newest"]);

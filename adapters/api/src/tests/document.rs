@@ -207,6 +207,9 @@ fn no_answer_declares_a_member_the_contract_keeps_back() {
                     | ("PutFragment" | "StartIngestion", "notSecret")
                     // Of a request.
                     | ("ObservationInput", "payload")
+                    | ("AppSettings", "secrets")
+                    // Of the answer that it stands in.
+                    | ("Stakes", "digest")
             );
             let kept_back = [
                 "digest",

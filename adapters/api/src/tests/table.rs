@@ -114,6 +114,25 @@ POST /api/v1/observation-runs v,a,p .
 POST /api/v1/observation-runs/{}/starts v,a,p .
 POST /api/v1/observation-runs/{}/ends v,a,p .
 POST /api/v1/observation-runs/{}/reads r,v,a,p .
+GET /api/v1/hosts any .
+GET /api/v1/hosts/{} any .
+GET /api/v1/hosts/{}/stakes any .
+POST /api/v1/hosts a h
+POST /api/v1/hosts/{}/losses r h
+GET /api/v1/apps any .
+GET /api/v1/apps/{} any .
+GET /api/v1/apps/{}/settings/{} any .
+GET /api/v1/apps/{}/timeline any .
+POST /api/v1/apps a .
+POST /api/v1/apps/{}/settings a .
+POST /api/v1/apps/{}/rescues r h
+POST /api/v1/apps/{}/clearances p,A .
+POST /api/v1/apps/{}/deletions A h
+GET /api/v1/moves any .
+GET /api/v1/moves/{} any .
+POST /api/v1/apps/{}/moves p .
+POST /api/v1/moves/{}/approvals A h
+POST /api/v1/moves/{}/aborts p,A,r .
 ";
 
 fn initials(access: Access) -> String {
@@ -213,7 +232,9 @@ fn a_recovery_start_serves_probes_and_entry_before_the_entry_and_refuses_plans_a
             "PreviewDraft",
             "ContinueRelease",
             "CreatePlan",
-            "ApprovePlan"
+            "ApprovePlan",
+            "RequestMove",
+            "ApproveMove"
         ]
     );
 }

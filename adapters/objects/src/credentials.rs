@@ -1,0 +1,33 @@
+//! The file with a bucket's access key, in the form that the tools of object stores write.
+
+use std::path::Path;
+
+use bronzeward_files::{Modes, Refusal};
+use rusty_s3::Credentials;
+
+const FORM: &str = "has one line aws_access_key_id = … and one line aws_secret_access_key = …";
+
+/// A refusal is the rule that the file breaks.
+pub(crate) fn read(file: &Path, modes: Modes) -> Result<Credentials, &'static str> {
+    let bytes = bronzeward_files::read(file, modes).map_err(|refusal| match refusal {
+        Refusal::Unreadable => "can be read by the user that this program runs as",
+        Refusal::Owner => "belongs to root or to the user that this program runs as",
+        other => other.rule(),
+    })?;
+    let text = str::from_utf8(&bytes).map_err(|_| FORM)?;
+    let values = |wanted: &str| -> Vec<&str> {
+        let lines = text.trim_start_matches('\u{feff}').lines();
+        lines
+            .filter_map(|line| line.split_once('='))
+            .filter(|(name, _)| name.trim().eq_ignore_ascii_case(wanted))
+            .map(|(_, value)| value.trim().trim_matches(['"', '\'']))
+            .filter(|value| !value.is_empty())
+            .collect()
+    };
+    let (key, secret) = (values("aws_access_key_id"), values("aws_secret_access_key"));
+    match (&key[..], &secret[..], &values("aws_session_token")[..]) {
+        ([key], [secret], []) => Ok(Credentials::new(*key, *secret)),
+        ([key], [secret], [token]) => Ok(Credentials::new_with_token(*key, *secret, *token)),
+        _ => Err(FORM),
+    }
+}

@@ -1,0 +1,135 @@
+//! Listings, a page at a time.
+
+use bronzeward_apps::ports::{Named, Page, Versioned};
+use bronzeward_custody::{Moment, Version};
+use instant_xml::FromXml;
+use rusty_s3::actions::{ListObjectsV2, ListObjectsV2Response};
+
+use crate::answer::{Failure, GARBLED};
+use crate::bucket::etag;
+use crate::request::{Bucket, Request};
+
+const S3: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
+
+#[derive(FromXml)]
+#[xml(rename = "ListVersionsResult", rename_all = "PascalCase", ns(S3))]
+struct Versions {
+    is_truncated: bool,
+    next_key_marker: Option<String>,
+    next_version_id_marker: Option<String>,
+    versions: Vec<Stored>,
+    markers: Vec<Marker>,
+}
+
+#[derive(FromXml)]
+#[xml(rename = "Version", rename_all = "PascalCase", ns(S3))]
+struct Stored {
+    key: String,
+    version_id: String,
+    is_latest: bool,
+}
+
+#[derive(FromXml)]
+#[xml(rename = "DeleteMarker", rename_all = "PascalCase", ns(S3))]
+struct Marker {
+    key: String,
+    version_id: String,
+    is_latest: bool,
+}
+
+/// A store that names the same page again would be asked for ever.
+fn page<T>(items: Vec<T>, after: Option<&str>, next: Option<String>) -> Result<Page<T>, Failure> {
+    if next.is_some() && next.as_deref() == after {
+        return Err(GARBLED);
+    }
+    Ok(Page { items, next })
+}
+
+impl Bucket {
+    async fn current(
+        &self,
+        prefix: &str,
+        delimiter: Option<&str>,
+        after: Option<&str>,
+    ) -> Result<ListObjectsV2Response, Failure> {
+        let most = self.page.to_string();
+        let request = Request::get("")
+            .query("list-type", "2")
+            .query("prefix", prefix)
+            .query("delimiter", delimiter)
+            .query("max-keys", most.as_str())
+            .query("continuation-token", after);
+        ListObjectsV2::parse_response(self.ask(request).await?.text()?).map_err(|_| GARBLED)
+    }
+
+    pub async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page<Named>, Failure> {
+        let listed = self.current(prefix, None, after).await?;
+        let named = listed.contents.into_iter().map(|one| {
+            let (key, etag) = (one.key, etag(one.etag.as_deref())?);
+            Ok(Named { key, etag })
+        });
+        let items = named.collect::<Result<_, Failure>>()?;
+        page(items, after, listed.next_continuation_token)
+    }
+
+    pub async fn folders(
+        &self,
+        prefix: &str,
+        after: Option<&str>,
+    ) -> Result<Page<String>, Failure> {
+        let listed = self.current(prefix, Some("/"), after).await?;
+        let items = listed.common_prefixes.into_iter().map(|one| one.prefix);
+        page(items.collect(), after, listed.next_continuation_token)
+    }
+
+    /// A page is named by a version and a key, with a space between them.
+    pub async fn versions(
+        &self,
+        prefix: &str,
+        after: Option<&str>,
+    ) -> Result<Page<Versioned>, Failure> {
+        let most = self.page.to_string();
+        let (version, key) = after.and_then(|after| after.split_once(' ')).unzip();
+        let request = Request::get("")
+            .query("versions", "")
+            .query("prefix", prefix)
+            .query("max-keys", most.as_str())
+            .query("key-marker", key)
+            .query("version-id-marker", version.filter(|id| !id.is_empty()));
+        let answer = self.ask(request).await?;
+        let listed: Versions = instant_xml::from_str(answer.text()?).map_err(|_| GARBLED)?;
+        let next = match (listed.is_truncated, listed.next_key_marker) {
+            (false, _) => None,
+            (true, None) => return Err(GARBLED),
+            (true, Some(key)) => {
+                let version = listed.next_version_id_marker.unwrap_or_default();
+                Some(format!("{version} {key}"))
+            }
+        };
+        let stored = listed.versions.into_iter();
+        let stored = stored.map(|one| (one.key, one.version_id, one.is_latest, false));
+        let markers = listed.markers.into_iter();
+        let markers = markers.map(|one| (one.key, one.version_id, one.is_latest, true));
+        let versioned = |(key, id, latest, marker)| Versioned {
+            key,
+            version: Version(id),
+            latest,
+            marker,
+        };
+        let mut items: Vec<_> = stored.chain(markers).map(versioned).collect();
+        items.sort_by(|a, b| (&a.key, !a.latest).cmp(&(&b.key, !b.latest)));
+        page(items, after, next)
+    }
+
+    /// By the `Date` of the cheapest listing.
+    pub async fn time(&self, prefix: &str) -> Result<Moment, Failure> {
+        let request = Request::get("")
+            .query("list-type", "2")
+            .query("prefix", prefix)
+            .query("max-keys", "1");
+        let answer = self.ask(request).await?;
+        let date = answer.header("date").ok_or(GARBLED)?;
+        let time = chrono::DateTime::parse_from_rfc2822(date).map_err(|_| GARBLED)?;
+        Ok(Moment(time.timestamp_millis()))
+    }
+}

@@ -955,7 +955,7 @@ rules! {
     /// Without it what a lost target wrote on trial is gone unnamed.
     LostTenuresNamed: Decision;
     /// Without it a lost host that is switched on again starts what it had.
-    LostHostRunsNothing: Decision, masked by CustodianBegins;
+    LostHostRunsNothing: Decision;
     /// Without it a host is given up with apps that the person was not shown.
     StakesAsShown: Decision;
 

@@ -255,8 +255,8 @@ fn responses(route: &Route, schemas: &mut Schemas) -> Value {
                 "type": "string",
                 "description": "Server-Sent Events, for a request that accepts them: each with \
                     its identifier, its type and, as data, the event as the list has it. The \
-                    stream ends with the operation, or with the token that opened it; Last-Event-ID \
-                    resumes it."
+                    stream ends with the operation or the app, or with the token that opened it; \
+                    Last-Event-ID resumes it."
             });
             answer["content"]["text/event-stream"] = json!({ "schema": stream });
         }

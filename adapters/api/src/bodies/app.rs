@@ -210,9 +210,9 @@ endpoints! { routes:
     ReadAppSettings { app: AppId, settings: AppSettingsId }
         = Get "/api/v1/apps/{app}/settings/{settings}" -> 200 ShownSettings;
 
-    /// An app's timeline, with the cursor of its newest entry.
+    /// An app's timeline, with the cursor of its newest entry. It outlasts the app.
     ReadAppTimeline { app: AppId }
-        = Get "/api/v1/apps/{app}/timeline" -> 200 AppTimelinePage, paged(&[ORDER]);
+        = Get "/api/v1/apps/{app}/timeline" -> 200 AppTimelinePage, streamed, paged(&[ORDER]);
 
     CreateApp = Post "/api/v1/apps" (CreateApp) -> 202 App, does(Action::APP_CREATED), located;
 

@@ -36,8 +36,9 @@ pub struct Move {
     pub from: HostId,
     pub to: HostId,
     pub state: MoveState,
-    pub cutover: Cutover,
-    pub window_seconds: u32,
+    /// Both null where it was found after it had ended.
+    pub cutover: Option<Cutover>,
+    pub window_seconds: Option<u32>,
     /// All that must hold, until it has ended.
     pub checks: Vec<MoveFinding>,
     /// Null until the source has reported, and once it has ended.

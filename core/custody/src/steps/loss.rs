@@ -56,6 +56,9 @@ impl Custody {
             .rules
             .when(Rule::LostTenuresNamed, moving.tenures.clone());
         for tenure in lost.unwrap_or_default() {
+            // One that was named when the target's machine restarted now loses its stored part too.
+            let named = self.losses.iter_mut().filter(|loss| loss.tenure == tenure);
+            named.for_each(|loss| (loss.position, loss.kept_aside) = (None, false));
             self.lose(Loss {
                 tenure,
                 host: target,

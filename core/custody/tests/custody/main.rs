@@ -1,0 +1,7 @@
+//! The decisions about an app, each on custodies that its steps have made.
+
+mod beginning;
+mod lineage;
+mod stage;
+mod steps;
+mod window;

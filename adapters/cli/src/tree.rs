@@ -110,6 +110,12 @@ enum Command {
     /// Approve, reject or pause what puts outside systems right
     #[command(subcommand)]
     Decision(observed::decision::Command),
+    /// Run programs with a database on hosts, and move them
+    #[command(subcommand)]
+    App(app::Command),
+    /// Record the machines that run apps, or give one up
+    #[command(subcommand)]
+    Host(host::Command),
     /// Come back after a backup was restored
     #[command(subcommand)]
     Recovery(recovery::Command),
@@ -213,6 +219,8 @@ impl Command {
             Self::Resource(command) => command.run(s),
             Self::Difference(command) => command.run(s),
             Self::Decision(command) => command.run(s),
+            Self::App(command) => command.run(s),
+            Self::Host(command) => command.run(s),
             Self::Recovery(command) => command.run(s),
             Self::Dependency(command) => command.run(s),
             Self::Identity(command) => command.run(s),

@@ -20,6 +20,11 @@ pub fn optional<F: TextForm>(place: &str, given: Option<&str>) -> Done<Option<Te
     given.map(|given| text(place, given)).transpose()
 }
 
+/// The name of an app, a host or a region.
+pub fn label(place: &str, given: &str) -> Done<String> {
+    Ok(text::<form::SourceName>(place, given)?.as_str().to_owned())
+}
+
 pub fn reason(given: &str) -> Done<Text<form::Reason>> {
     text("--reason", given)
 }

@@ -1,6 +1,7 @@
 //! The commands, a file for each noun.
 
 pub mod access;
+pub mod app;
 pub mod approve;
 pub mod cluster;
 pub mod common;
@@ -10,6 +11,7 @@ pub mod draft;
 pub mod drift;
 pub mod edit;
 mod history;
+pub mod host;
 pub mod import;
 pub mod importing;
 pub mod log;

@@ -70,6 +70,21 @@ pub fn fragments() -> ArgValueCandidates {
     })
 }
 
+pub fn apps() -> ArgValueCandidates {
+    candidates(|s| {
+        let all = s.list(routes::ListApps, &[])?;
+        Ok(all.into_iter().map(|app| app.body.name).collect())
+    })
+}
+
+pub fn hosts() -> ArgValueCandidates {
+    candidates(|s| {
+        let all = s.list(routes::ListHosts, &[])?.into_iter();
+        let present = all.filter(|host| host.lost_at.is_none());
+        Ok(present.map(|host| host.body.name).collect())
+    })
+}
+
 /// Names from the server. Whatever goes wrong, there are none and nothing is said.
 fn candidates(names: fn(&Session) -> Done<Vec<String>>) -> ArgValueCandidates {
     let ask = move || {

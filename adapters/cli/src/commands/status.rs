@@ -67,6 +67,13 @@ impl Status {
             say(s, state, &names, &command);
             all.push(json!({ "cluster": null, "state": state, "machines": [], "decisionsFor": names, "command": command }));
         }
+        for (at, (state, app, command)) in super::app::show::waiting(s)?.into_iter().enumerate() {
+            if at == 0 {
+                s.out.heading("Apps");
+            }
+            say(s, state, std::slice::from_ref(&app), &command);
+            all.push(json!({ "cluster": null, "state": state, "machines": [], "app": app, "command": command }));
+        }
         s.out.data(&json!({ "waiting": all, "warnings": warnings }));
         match all.is_empty() && warnings.is_empty() {
             true if !clusters.is_empty() => s.out.say("Nothing waits."),

@@ -11,6 +11,8 @@ use crate::failure::Failure;
 const DEEPEST: usize = 100;
 /// What aliases may add to a text, in bytes.
 const MOST_COPIED: usize = 1 << 20;
+/// How a fault of the parser's own begins.
+pub const NOT_YAML: &str = "this is not YAML";
 
 #[derive(Clone)]
 pub struct Node {
@@ -268,7 +270,7 @@ impl Reader<'_> {
             let (event, span) = event.or_else(|error| {
                 fault(
                     error.marker().line(),
-                    format!("this is not YAML ({})", error.info()),
+                    format!("{NOT_YAML} ({})", error.info()),
                 )
             })?;
             let line = span.start.line();

@@ -162,7 +162,7 @@ impl Session {
         )
     }
 
-    /// The name of a machine, cluster or person; the identifier where none can be had.
+    /// The name of a machine, cluster, host, app or person; the identifier where none can be had.
     pub fn called(&self, id: impl Display) -> String {
         let id = id.to_string();
         if let Some(name) = self.names.borrow().get(&id) {
@@ -171,6 +171,8 @@ impl Session {
         let records = match id.split('_').next() {
             Some("mch") => self.pages(&routes::ListMachines.path(), &[], usize::MAX),
             Some("cl") => self.pages(&routes::ListClusters.path(), &[], usize::MAX),
+            Some("hst") => self.pages(&routes::ListHosts.path(), &[], usize::MAX),
+            Some("app") => self.pages(&routes::ListApps.path(), &[], usize::MAX),
             Some("idn") => self
                 .get(&format!("{}?id={id}", routes::ReadPrincipals.path()))
                 .map(|answer| vec![answer.body["items"][0].clone()]),
@@ -201,8 +203,8 @@ impl Session {
     /// A sentence with names in place of identifiers.
     pub fn with_names(&self, sentence: &str) -> String {
         let words = sentence.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
-        let ids =
-            words.filter(|word| bronzeward_words::id::is_identifier(word, &["mch", "cl", "idn"]));
+        let named = ["mch", "cl", "hst", "app", "idn"];
+        let ids = words.filter(|word| bronzeward_words::id::is_identifier(word, &named));
         ids.fold(sentence.to_owned(), |text, id| {
             text.replace(id, &self.called(id))
         })

@@ -3,6 +3,7 @@
 use std::ops::Deref;
 use std::time::{Duration, Instant};
 
+use bronzeward_client::api::bodies::app::{AppEntry, AppTimelinePage};
 use bronzeward_client::api::bodies::common::Page;
 use bronzeward_client::api::bodies::dependency::{Dependency, DependencyPage};
 use bronzeward_client::api::bodies::timeline::{TimelineEntry, TimelinePage};
@@ -66,6 +67,10 @@ impl<T: DeserializeOwned> Paged for Page<T> {
 
 impl Paged for TimelinePage {
     type Item = TimelineEntry;
+}
+
+impl Paged for AppTimelinePage {
+    type Item = AppEntry;
 }
 
 impl Paged for DependencyPage {

@@ -2,6 +2,7 @@
 //!
 //! All of it is plain text, and some of it was typed by other people: who shows it escapes it.
 
+pub mod apps;
 mod causes;
 mod changes;
 mod history;

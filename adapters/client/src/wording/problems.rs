@@ -1,6 +1,7 @@
 //! Why a request was refused and what to do next, for every problem code.
 
 use bronzeward_api::bodies::problem::Problem;
+use bronzeward_words::apps::AppRefusal;
 use bronzeward_words::{PreflightCause, Role};
 use serde_json::Value;
 
@@ -54,7 +55,8 @@ pub fn problem(problem: &Problem) -> Advice {
     };
     for (name, value) in &problem.members {
         let value = told(value);
-        let said_otherwise = ["comparisons", "epoch", "roles", "stage"].contains(&name.as_str());
+        let said_otherwise = ["comparisons", "epoch", "roles", "stage"].contains(&name.as_str())
+            || name == "refusal" && AppRefusal::parse(&value).is_some();
         if !said_otherwise && !why.contains(&value) {
             why = format!(
                 "{why} {}: {}.",

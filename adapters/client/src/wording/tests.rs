@@ -1,6 +1,7 @@
 //! The words for answers as a server gives them.
 
 use bronzeward_api::bodies::plan::{PlanChange, WaitingFor};
+use bronzeward_words::apps::{AppRefusal, CustodyStep};
 use bronzeward_words::{PreflightCause, TimelineKind, WaitingCondition};
 use serde_json::{Value, from_value, json};
 
@@ -97,6 +98,8 @@ fn nothing_is_said_in_a_word_of_the_api_that_has_another() {
         );
         said.extend((!names).then(|| event(&from_value(happened).unwrap())));
     }
+    said.extend(AppRefusal::ALL.map(|why| apps::refusal(why, None)));
+    said.extend(CustodyStep::ALL.map(|step| apps::step(step).to_owned()));
     let acts = include_str!("../../../../core/words/src/acts.rs").split(" = \"");
     for (action, _) in acts.skip(1).filter_map(|rest| rest.split_once('"')) {
         assert_ne!(act(action), action, "an act has no words");

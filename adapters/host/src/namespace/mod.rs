@@ -16,6 +16,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use bronzeward_apps::ports::Fault;
+use rustix::io::Errno;
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
@@ -89,10 +90,10 @@ impl Namespace {
                 socket,
                 maker,
             }),
-            Report::Refused(code) => Err(Fault::Unfit(format!(
-                "the agent's user may not make a user and process namespace: {}",
-                io::Error::from_raw_os_error(code)
-            ))),
+            Report::Refused(code) => Err(refused(
+                "the agent's user cannot make a user and process namespace",
+                code,
+            )),
             Report::Runs | Report::Ended(_) => Err(silent()),
         }
     }
@@ -104,10 +105,7 @@ impl Namespace {
         }
         match answer(&mut self.socket).await? {
             Report::Runs => Ok(()),
-            Report::Refused(code) => Err(Fault::Unfit(format!(
-                "the program cannot be run: {}",
-                io::Error::from_raw_os_error(code)
-            ))),
+            Report::Refused(code) => Err(refused("the program cannot be run", code)),
             Report::First(_) | Report::Ended(_) => Err(silent()),
         }
     }
@@ -153,6 +151,14 @@ async fn report(socket: &mut BufReader<UnixStream>) -> Option<Report> {
     let mut line = String::new();
     socket.read_line(&mut line).await.ok()?;
     serde_json::from_str(&line).ok()
+}
+
+fn refused(what: &str, code: i32) -> Fault {
+    let say = format!("{what}: {}", io::Error::from_raw_os_error(code));
+    match Errno::from_raw_os_error(code) {
+        Errno::AGAIN | Errno::NOMEM | Errno::MFILE | Errno::NFILE => Fault::Away(say),
+        _ => Fault::Unfit(say),
+    }
 }
 
 fn silent() -> Fault {

@@ -90,14 +90,27 @@ impl Client {
         let Some(launched) = self.launches.running(place) else {
             return Ok(later());
         };
-        let Some(mut program) = self.connection(launched.port).await else {
-            return Ok(later());
-        };
         let client = hyper::upgrade::on(&mut request);
-        let mut reply = match program.try_send_request(request).await {
-            Ok(reply) => reply,
-            Err(unsent) if unsent.message().is_some() => return Ok(later()),
-            Err(unanswered) => return Err(unanswered.into_error()),
+        let mut idle = held(&self.idle).take();
+        let (program, mut reply) = loop {
+            let was_idle = idle.is_some();
+            let program = match idle.take() {
+                None => self.connect(launched.port).await,
+                idle => idle,
+            };
+            let Some(mut program) = program else {
+                return Ok(later());
+            };
+            // One that the program has closed gives the request back below.
+            let _ = program.ready().await;
+            match program.try_send_request(request).await {
+                Ok(reply) => break (program, reply),
+                Err(mut failed) => match failed.take_message() {
+                    Some(unsent) if was_idle => request = unsent,
+                    Some(_) => return Ok(later()),
+                    None => return Err(failed.into_error()),
+                },
+            }
         };
         if reply.status() == StatusCode::SWITCHING_PROTOCOLS {
             *held(&self.switched) = Some((client, hyper::upgrade::on(&mut reply)));
@@ -107,20 +120,11 @@ impl Client {
         Ok(reply.map(Either::Left))
     }
 
-    async fn connection(&self, port: u16) -> Option<SendRequest<Incoming>> {
-        let idle = held(&self.idle).take();
-        if let Some(mut idle) = idle
-            && idle.ready().await.is_ok()
-        {
-            return Some(idle);
-        }
+    async fn connect(&self, port: u16) -> Option<SendRequest<Incoming>> {
         let stream = TokioIo::new(asking::connect(port).await?);
         let mut builder = hyper::client::conn::http1::Builder::new();
-        let (sender, connection) = builder
-            .preserve_header_case(true)
-            .handshake(stream)
-            .await
-            .ok()?;
+        let handshake = builder.preserve_header_case(true).handshake(stream);
+        let (sender, connection) = handshake.await.ok()?;
         let mut tasks = held(&self.tasks);
         while tasks.try_join_next().is_some() {}
         tasks.spawn(async { drop(connection.with_upgrades().await) });

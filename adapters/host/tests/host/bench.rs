@@ -268,7 +268,7 @@ impl Client {
         bytes
     }
 
-    pub async fn is_ended(mut self) -> bool {
+    pub async fn has_ended(mut self) -> bool {
         matches!(
             tokio::time::timeout(LONG, self.0.read_u8()).await,
             Ok(Err(_))

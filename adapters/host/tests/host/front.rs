@@ -44,7 +44,7 @@ async fn clients_reach_the_program_only_while_traffic_is_on() {
     assert_eq!(client.ask("GET /no/such/path", "").await.status, 404);
 
     bench.programs.traffic(bench.place, false);
-    assert!(client.is_ended().await);
+    assert!(client.has_ended().await);
     assert!(is_told_to_come_back(port, "POST /rows").await);
     assert!(is_told_to_come_back(port, SERVING).await);
     let rows = json!([{"id": 1, "text": "while on", "host": "lon-1"}]);
@@ -74,7 +74,7 @@ async fn large_and_chunked_bodies_and_switched_protocols_pass() {
     // However short the time without traffic was.
     bench.programs.traffic(bench.place, false);
     bench.programs.traffic(bench.place, true);
-    assert!(client.is_ended().await);
+    assert!(client.has_ended().await);
 }
 
 #[tokio::test]
@@ -118,6 +118,6 @@ async fn an_app_has_one_port_which_is_free_at_once_when_it_is_given_up() {
     assert_eq!(client.ask(SERVING, "").await.status, 200);
     bench.programs.unlisten(app);
     bench.programs.listen(app, second.into()).await.unwrap();
-    assert!(client.is_ended().await);
+    assert!(client.has_ended().await);
     assert!(is_told_to_come_back(second, SERVING).await);
 }

@@ -51,6 +51,8 @@ async fn run() {
         }
         let seen = programs.see(place, Some(&settings.database)).await.unwrap();
         let seen = serde_json::json!([seen.locked, seen.processes, seen.holders]);
-        writeln!(io::stderr(), "{seen}").unwrap();
+        io::stderr()
+            .write_all(format!("{seen}\n").as_bytes())
+            .unwrap();
     }
 }

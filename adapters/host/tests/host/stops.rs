@@ -108,7 +108,7 @@ impl Drop for Untied {
 
 // covers-part: MOV-STP-1 (a stop leaves no descendant that had left session, parent and files, also for an ordinary user)
 #[tokio::test]
-async fn a_stop_ends_a_daemonised_descendant_which_writes_on_where_only_the_program_has_ended() {
+async fn a_stop_ends_a_daemonised_descendant_which_writes_on_where_only_the_program_is_ended() {
     let users = [Some(None), geteuid().is_root().then_some(Some(NOBODY))];
     for user in users.into_iter().flatten() {
         let dir = RunDir::new("host").unwrap();

@@ -3,7 +3,7 @@
 use bronzeward_apps::ports::{Named, Page, Versioned};
 use bronzeward_custody::{Moment, Version};
 use instant_xml::FromXml;
-use rusty_s3::actions::{ListObjectsV2, ListObjectsV2Response};
+use rusty_s3::actions::ListObjectsV2;
 
 use crate::answer::{Failure, GARBLED};
 use crate::bucket::etag;
@@ -19,6 +19,13 @@ struct Versions {
     next_version_id_marker: Option<String>,
     versions: Vec<Stored>,
     markers: Vec<Marker>,
+    folders: Vec<Folder>,
+}
+
+#[derive(FromXml)]
+#[xml(rename = "CommonPrefixes", rename_all = "PascalCase", ns(S3))]
+struct Folder {
+    prefix: String,
 }
 
 #[derive(FromXml)]
@@ -46,24 +53,15 @@ fn page<T>(items: Vec<T>, after: Option<&str>, next: Option<String>) -> Result<P
 }
 
 impl Bucket {
-    async fn current(
-        &self,
-        prefix: &str,
-        delimiter: Option<&str>,
-        after: Option<&str>,
-    ) -> Result<ListObjectsV2Response, Failure> {
+    pub async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page<Named>, Failure> {
         let most = self.page.to_string();
         let request = Request::get("")
             .query("list-type", "2")
             .query("prefix", prefix)
-            .query("delimiter", delimiter)
             .query("max-keys", most.as_str())
             .query("continuation-token", after);
-        ListObjectsV2::parse_response(self.ask(request).await?.text()?).map_err(|_| GARBLED)
-    }
-
-    pub async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page<Named>, Failure> {
-        let listed = self.current(prefix, None, after).await?;
+        let answer = self.ask(request).await?;
+        let listed = ListObjectsV2::parse_response(answer.text()?).map_err(|_| GARBLED)?;
         let named = listed.contents.into_iter().map(|one| {
             let (key, etag) = (one.key, etag(one.etag.as_deref())?);
             Ok(Named { key, etag })
@@ -72,40 +70,50 @@ impl Bucket {
         page(items, after, listed.next_continuation_token)
     }
 
-    pub async fn folders(
-        &self,
-        prefix: &str,
-        after: Option<&str>,
-    ) -> Result<Page<String>, Failure> {
-        let listed = self.current(prefix, Some("/"), after).await?;
-        let items = listed.common_prefixes.into_iter().map(|one| one.prefix);
-        page(items.collect(), after, listed.next_continuation_token)
-    }
-
     /// A page is named by a version and a key, with a space between them.
-    pub async fn versions(
+    async fn history(
         &self,
         prefix: &str,
+        delimiter: Option<&str>,
         after: Option<&str>,
-    ) -> Result<Page<Versioned>, Failure> {
+    ) -> Result<(Versions, Option<String>), Failure> {
         let most = self.page.to_string();
         let (version, key) = after.and_then(|after| after.split_once(' ')).unzip();
         let request = Request::get("")
             .query("versions", "")
             .query("prefix", prefix)
+            .query("delimiter", delimiter)
             .query("max-keys", most.as_str())
             .query("key-marker", key)
             .query("version-id-marker", version.filter(|id| !id.is_empty()));
         let answer = self.ask(request).await?;
         let listed: Versions = instant_xml::from_str(answer.text()?).map_err(|_| GARBLED)?;
-        let next = match (listed.is_truncated, listed.next_key_marker) {
+        let version = listed.next_version_id_marker.as_deref().unwrap_or_default();
+        let next = match (listed.is_truncated, &listed.next_key_marker) {
             (false, _) => None,
             (true, None) => return Err(GARBLED),
-            (true, Some(key)) => {
-                let version = listed.next_version_id_marker.unwrap_or_default();
-                Some(format!("{version} {key}"))
-            }
+            (true, Some(key)) => Some(format!("{version} {key}")),
         };
+        Ok((listed, next))
+    }
+
+    /// By versions: a listing of objects passes over a folder in which all is behind markers.
+    pub async fn folders(
+        &self,
+        prefix: &str,
+        after: Option<&str>,
+    ) -> Result<Page<String>, Failure> {
+        let (listed, next) = self.history(prefix, Some("/"), after).await?;
+        let items = listed.folders.into_iter().map(|one| one.prefix);
+        page(items.collect(), after, next)
+    }
+
+    pub async fn versions(
+        &self,
+        prefix: &str,
+        after: Option<&str>,
+    ) -> Result<Page<Versioned>, Failure> {
+        let (listed, next) = self.history(prefix, None, after).await?;
         let stored = listed.versions.into_iter();
         let stored = stored.map(|one| (one.key, one.version_id, one.is_latest, false));
         let markers = listed.markers.into_iter();

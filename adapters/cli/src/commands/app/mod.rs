@@ -266,9 +266,10 @@ fn rescue(s: &Session, app: &Got<App>, host: &str, patience: &Patience) -> Done 
     }
     carried_out(s, app, |one| one.id == asked.id)?;
     let serving = started(s, app)?;
-    let lost_host = app.tenure.as_ref().map(|tenure| tenure.host);
-    for loss in (serving.losses.iter()).filter(|loss| Some(loss.host) == lost_host) {
-        s.out.warn(show::loss(s, loss));
+    for loss in &serving.losses {
+        if app.losses.iter().all(|known| known.tenure != loss.tenure) {
+            s.out.warn(show::loss(s, loss));
+        }
     }
     Ok(())
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bronzeward_apps::ports::{Condition, Etag, Fault, Runtime, Written};
-use bronzeward_custody::{Moment, Version};
+use bronzeward_custody::{Moment, Version, keys};
 
 use crate::SystemRuntime;
 use crate::answer::Failure;
@@ -14,7 +14,7 @@ fn now() -> Moment {
     SystemRuntime.now()
 }
 
-pub(crate) fn fresh(below: &str) -> String {
+fn fresh(below: &str) -> String {
     format!("{below}check-{:032x}", SystemRuntime.bits())
 }
 
@@ -48,6 +48,16 @@ impl Bucket {
         };
         let cleared = self.clear(&key).await.trying("a deletion by version");
         tried.and(cleared).map_err(fault)
+    }
+
+    /// With the rights that a host has in another region.
+    pub async fn check_lanes(&self) -> Result<(), Fault> {
+        let key = fresh(keys::LANES);
+        let fault = |failure| self.fault("trying a lane", failure);
+        let pushed = self.put(&key, Vec::new(), &Condition::None, now()).await;
+        let version = pushed.map_err(fault)?.map(|answer| answer.version());
+        let cleared = self.clear(&key).await;
+        version.transpose().and(cleared).map_err(fault)
     }
 
     async fn try_all(
@@ -116,8 +126,7 @@ impl Bucket {
 
     /// Deletes every version of the keys that begin so.
     async fn clear(&self, key: &str) -> Result<(), Failure> {
-        let mut whole = self.clone();
-        whole.page = 1000;
+        let whole = self.paged_by(1000);
         for one in whole.versions(key, None).await?.items {
             if one.key.starts_with(key) {
                 self.delete(&one.key, Some(&one.version), now()).await?;

@@ -53,6 +53,12 @@ fn page<T>(items: Vec<T>, after: Option<&str>, next: Option<String>) -> Result<P
 }
 
 impl Bucket {
+    pub fn paged_by(&self, page: u16) -> Self {
+        let mut paged = self.clone();
+        paged.page = page;
+        paged
+    }
+
     pub async fn list(&self, prefix: &str, after: Option<&str>) -> Result<Page<Named>, Failure> {
         let most = self.page.to_string();
         let request = Request::get("")
@@ -104,8 +110,15 @@ impl Bucket {
         after: Option<&str>,
     ) -> Result<Page<String>, Failure> {
         let (listed, next) = self.history(prefix, Some("/"), after).await?;
-        let items = listed.folders.into_iter().map(|one| one.prefix);
-        page(items.collect(), after, next)
+        let (by_ones, mut items) = (self.paged_by(1), Vec::new());
+        for Folder { prefix } in listed.folders {
+            // SeaweedFS still names a folder whose last version was deleted.
+            let within = by_ones.versions(&prefix, None).await?;
+            if !within.items.is_empty() || within.next.is_some() {
+                items.push(prefix);
+            }
+        }
+        page(items, after, next)
     }
 
     pub async fn versions(

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use bronzeward_apps::ports::{
     Condition, ControlObjects, Fault, Found, LaneObjects, LocalFile, Named, Page, RegionObjects,
-    Runtime, Versioned, Written,
+    Versioned, Written,
 };
 use bronzeward_custody::{Moment, Region, Timing, Version, keys};
 use bronzeward_files::Modes;
 use bronzeward_words::id::HostId;
 
 use crate::request::Bucket;
-use crate::{BucketKeys, Misconfigured, SystemRuntime, check};
+use crate::{BucketKeys, Misconfigured};
 
 #[derive(Clone)]
 pub struct ControlBucket(Bucket);
@@ -31,9 +31,8 @@ impl ControlBucket {
     }
 
     /// With pages of that many names at most.
-    pub fn paged_by(mut self, names: u16) -> Self {
-        self.0.page = names;
-        self
+    pub fn paged_by(self, names: u16) -> Self {
+        Self(self.0.paged_by(names))
     }
 
     /// Tries the store within the rights of that host, or of the server. What it lacks is `Unfit`.
@@ -83,9 +82,8 @@ impl RegionBucket {
     }
 
     /// With pages of that many names at most.
-    pub fn paged_by(mut self, names: u16) -> Self {
-        self.0.page = names;
-        self
+    pub fn paged_by(self, names: u16) -> Self {
+        Self(self.0.paged_by(names))
     }
 
     /// Tries the store. What it lacks is `Unfit`.
@@ -161,10 +159,7 @@ impl LaneBuckets {
 
     /// Pushes an object into that region and withdraws it.
     pub async fn check(&self, region: &Region) -> Result<(), Fault> {
-        let key = check::fresh(keys::LANES);
-        let version = self.push(region, &key, None, SystemRuntime.now()).await?;
-        self.withdraw(region, &key, &version, SystemRuntime.now())
-            .await
+        self.of(region)?.check_lanes().await
     }
 
     fn of(&self, region: &Region) -> Result<&Bucket, Fault> {

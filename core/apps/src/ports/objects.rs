@@ -35,7 +35,7 @@ pub enum Written {
     Refused,
 }
 
-/// A part of a listing, in the order of the keys.
+/// A part of a listing. Stores differ in its order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Page<T> {
     pub items: Vec<T>,

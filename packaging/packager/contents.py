@@ -1,4 +1,4 @@
-"""What the server's and the command line's packages hold."""
+"""What the packages of server, command line and agent hold."""
 
 import gzip
 from dataclasses import dataclass
@@ -9,6 +9,7 @@ from .inputs import CHECKOUT, PACKAGING, PARTS, Build, PackagingError, output
 from .tree import Tree, below
 
 RUNNER_UNIT = "bronzeward-runner@.service"
+AGENT_UNIT = "bronzeward-agent.service"
 
 COMPLETIONS = {
     "bash": "usr/share/bash-completion/completions/{}",
@@ -52,6 +53,21 @@ def command_line(build: Build) -> Package:
     return Package(
         "bronzectl", programs, _help(build, "bronzectl"), licences.crates("bronzeward-cli")
     )
+
+
+def agent(build: Build) -> Package:
+    worker = PARTS / "bin/replica-worker"
+    programs: Tree = {
+        "usr/bin/bronzeward-agent": stripped(build, build.programs / "bronzeward-agent"),
+        f"usr/lib/bronzeward/{worker.name}": stripped(build, worker),
+    }
+    further: Tree = {
+        "etc/bronzeward/agent.yaml": PACKAGING / "systemd/agent.yaml",
+        f"usr/lib/systemd/system/{AGENT_UNIT}": PACKAGING / "systemd" / AGENT_UNIT,
+        **below("usr/share/doc/bronzeward-agent", CHECKOUT / "docs"),
+    }
+    works = licences.crates("bronzeward-agent") | licences.go_modules(worker)
+    return Package("bronzeward-agent", programs, further, works)
 
 
 def copyright_of(name: str, works: set[licences.Work]) -> Tree:

@@ -18,14 +18,15 @@ def write(build: Build, *, with_evaluation: bool = True) -> list[Path]:
 
 def _files(build: Build, with_evaluation: bool) -> Iterator[Path]:
     server, command_line = contents.server(build), contents.command_line(build)
-    for package in (server, command_line):
+    agent = contents.agent(build)
+    for package in (server, command_line, agent):
         tree = package.tree()
         yield deb.write(build, package.name, tree)
         top = f"{package.name}_{build.version}_{ARCHITECTURE}"
         moved = {f"{top}/{name}": source for name, source in tree.items()}
         yield write_tar_gz(build, moved, f"{top}.tar.gz")
-    works = server.works | command_line.works
-    programs = server.programs | command_line.programs
+    works = server.works | command_line.works | agent.works
+    programs = server.programs | command_line.programs | agent.programs
     yield image.write(build, programs | contents.copyright_of(server.name, works))
     yield _chart(build)
     if with_evaluation:

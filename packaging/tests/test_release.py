@@ -26,7 +26,7 @@ def test_a_later_run_with_another_umask_and_time_zone_writes_the_same_bytes(
     assert (again.folder / "SHA256SUMS").read_text() == sums
     files = sorted(file for file in again.folder.iterdir() if file.name != "SHA256SUMS")
     assert sums.splitlines() == [f"{sha256(file)}  {file.name}" for file in files]
-    assert len(files) == 8
+    assert len(files) == 10
     shutil.rmtree(again.folder)
 
 

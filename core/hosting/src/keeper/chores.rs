@@ -115,8 +115,11 @@ impl<W: HostWorld> Keeper<W> {
         let folder = keys::parked(self.app, own.unwrap_or(ChoreId::from_bits(0)));
         let key = format!("{folder}parked.json");
         let list = match bucket.read(&key).await? {
-            Some(found) => serde_json::from_slice(&found.bytes)
-                .map_err(|_| Fault::Unfit(format!("{key} cannot be read")))?,
+            Some(found) => {
+                let list = serde_json::from_slice(&found.bytes)
+                    .map_err(|_| Fault::Unfit(format!("{key} cannot be read")))?;
+                self.without_the_deleted(list, extent).await?
+            }
             None => {
                 let list = self.copy_all(extent, &folder).await?;
                 if list.versions.is_empty() && list.markers.is_empty() {
@@ -135,14 +138,34 @@ impl<W: HostWorld> Keeper<W> {
         if !beyond.is_empty() {
             self.beyond(id);
         }
-        let mut deletions = Vec::new();
+        // Never two of one key at once: a store may let the second wait for a second.
+        let mut rounds: BTreeMap<usize, Vec<_>> = BTreeMap::new();
+        let mut counts = BTreeMap::<&str, usize>::new();
         for item in within {
             let version = rules.when(Rule::ExactVersions, &item.version);
-            deletions
-                .push(async move { bucket.delete(&item.key, version, self.agent.now()).await });
+            let deletion = async move { bucket.delete(&item.key, version, self.agent.now()).await };
+            let round = counts.entry(&item.key).or_default();
+            rounds.entry(*round).or_default().push(deletion);
+            *round += 1;
         }
-        side_by_side(deletions).await?;
+        for deletions in rounds.into_values() {
+            side_by_side(deletions).await?;
+        }
         Ok(())
+    }
+
+    /// Else each fault would begin a long list anew, and it might never end.
+    async fn without_the_deleted(
+        &self,
+        mut list: Parked,
+        extent: &Extent,
+    ) -> Result<Parked, Fault> {
+        let listed = self.agent.versions(&extent.prefix).await?;
+        let left: BTreeSet<_> = listed.iter().map(|of| (&of.key, &of.version)).collect();
+        for items in [&mut list.versions, &mut list.markers] {
+            items.retain(|of| left.contains(&(&of.key, &of.version)) || !extent.holds(&of.key));
+        }
+        Ok(list)
     }
 
     async fn copy_all(&self, extent: &Extent, folder: &str) -> Result<Parked, Fault> {

@@ -2,6 +2,7 @@
 //! cutover.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bronzeward_apps::Unchanged;
 use bronzeward_apps::ports::{Fault, RegionObjects, Runtime};
@@ -17,6 +18,8 @@ use super::{Ended, Pushed, Stored, Tenure};
 use crate::ports::{AppFolder, HostWorld};
 
 const BEHIND_MOST: u64 = 16 * MIB;
+/// However often it looks, a host is no faster than its bucket answers.
+const UNSTORED_MOST: Duration = Duration::from_secs(5);
 
 impl<W: HostWorld> Tenure<'_, W> {
     /// The custody, while it prepares a move of this tenure's app.
@@ -191,7 +194,7 @@ impl<W: HostWorld> Tenure<'_, W> {
         let answers = ports.rules.holds(Rule::SourceAnswers, self.answers().await);
         let sizes = ports.folder.measure(self.place, self.database()).await;
         let state = self.state();
-        let stored = at.since(state.stored_through) <= self.timing().sync * 5;
+        let stored = at.since(state.stored_through) <= UNSTORED_MOST.max(self.timing().sync * 5);
         let (lane, wanted) = (&state.lane, Some((moving.id, Way::There)));
         let pushed = |piece| lane.into == wanted && lane.versions.contains_key(piece);
         let lacking = state

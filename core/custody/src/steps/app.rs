@@ -9,7 +9,7 @@ use bronzeward_words::rules::{Rule, Rules};
 
 use super::{Deciding, Next, Step, must};
 use crate::custody::FORMAT;
-use crate::{Carried, Custody, Epoch, Stay, StopProof, Unknown};
+use crate::{Carried, Chore, Custody, Epoch, Owed, Stay, StopProof, Unknown};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewApp {
@@ -102,10 +102,10 @@ impl Custody {
 
     /// After a recovery entry, the custody becomes the new epoch's.
     pub fn enter<R: Rules>(&self, with: &Deciding<'_, R>, epoch: &Epoch) -> Step {
-        must(
-            self.epoch != epoch.id && self.kind != Gone,
-            AppRefusal::Done,
-        )?;
+        // An app that is gone needs a steward only where a host that owes it a chore is lost.
+        let of_a_host = |chore: &Chore| matches!(chore.owed, Owed::Leaving { .. });
+        let tended = self.kind != Gone || self.chores.iter().any(of_a_host);
+        must(self.epoch != epoch.id && tended, AppRefusal::Done)?;
         let later = epoch.entered && epoch.began > self.epoch_began;
         must(later, AppRefusal::EarlierEpoch)?;
         let mut next = self.next(with, CustodyStep::EpochChanged);

@@ -159,6 +159,16 @@ impl Custody {
         Ok(next)
     }
 
+    /// As [`Self::open`], where the folder could not be archived and the lineage has an earlier
+    /// archive: what earlier tenures wrote there stays at stake.
+    pub fn open_behind<R: Rules>(&self, with: &Deciding<'_, R>, number: u64) -> Step {
+        let mut next = self.open(with, number)?;
+        if let Some(last) = &mut next.custody.tenure {
+            last.unsaved = self.own_tenure(number)?.unsaved.clone();
+        }
+        Ok(next)
+    }
+
     pub fn close<R: Rules>(&self, with: &Deciding<'_, R>, number: u64, proof: &StopProof) -> Step {
         self.among(with, &[Serving, Moving])?;
         self.open_tenure(number)?;
@@ -172,6 +182,7 @@ impl Custody {
             return;
         };
         (last.state, last.position) = (TenureState::Closed, proof.position());
+        last.unsaved.clear();
         if let Some(data) = self.data.as_mut().filter(|data| data.tenure == last.number) {
             data.position = proof.position();
         }

@@ -163,6 +163,7 @@ impl<W: HostWorld> Tenure<'_, W> {
             Err(fault @ Fault::Unfit(_)) => {
                 // It served with this folder until now: a crash of its agent must not end that.
                 self.keeper.warn(&fault);
+                self.state().behind = true;
                 self.carry_archive_over().await
             }
             packed => packed,

@@ -65,6 +65,8 @@ struct State {
     trial: Option<Trial>,
     /// The folder is whole and the first files are made.
     installed: bool,
+    /// The first archive is not of the folder as it is.
+    behind: bool,
     open: bool,
     traffic: bool,
     /// It has been stopped and all is stored: no further file is made, since a write of the custody

@@ -93,11 +93,12 @@ impl<W: HostWorld> Tenure<'_, W> {
             self.send_archive().await?;
             self.send_changes().await?;
         }
-        match self
-            .keeper
-            .change(|now, with| now.open(with, self.number))
-            .await
-        {
+        let behind = self.state().behind;
+        let opened = self.keeper.change(|now, with| match behind {
+            true => now.open_behind(with, self.number),
+            false => now.open(with, self.number),
+        });
+        match opened.await {
             Ok(_) | Err(Unchanged::Refused(AppRefusal::Done)) => self.state().open = true,
             Err(unchanged) => return Err(unchanged.into()),
         }

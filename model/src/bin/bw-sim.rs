@@ -149,7 +149,7 @@ fn serve(command: Command) -> Result<bool, String> {
         Command::Mutate { rule, seeds } => {
             let Some(name) = rule else {
                 let found = mutate::planted(&genesis, seeds, &say);
-                return Ok(mutate::mutate(&genesis, Rule::all(), seeds, &say)? && found);
+                return Ok(mutate::mutate(&genesis, &mutate::rules(), seeds, &say)? && found);
             };
             let found = Rule::all().iter().find(|rule| rule.name() == name);
             let rule = *found.ok_or_else(|| format!("no rule is called {name}"))?;

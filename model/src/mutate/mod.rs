@@ -102,8 +102,13 @@ pub fn unshown(by_seeds: &[Rule]) -> Result<Vec<Rule>, String> {
             || witness::of(rule).next().is_some()
             || matches!(expected.get(rule.name()), Some(Expected::Elsewhere(_)))
     };
-    let rules = Rule::all().iter().copied();
-    Ok(rules.filter(|rule| !shown(*rule)).collect())
+    Ok(rules().into_iter().filter(|rule| !shown(*rule)).collect())
+}
+
+/// Those of apps are dropped by the simulator of apps.
+pub fn rules() -> Vec<Rule> {
+    let all = Rule::all().iter().copied();
+    all.filter(|rule| !rule.is_of_apps()).collect()
 }
 
 /// Drops each rule and reports; true where every outcome is the expected one.

@@ -45,6 +45,18 @@ groups:
         annotations:
           summary: Nobody has shown that a run has ended, so what it works on stays held.
 
+      - alert: BronzewardAppIncident
+        expr: max by (alert) (bronzeward_app_alerts{alert!~"never-ready|returned|loss"}) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "An app needs a person: {{ $labels.alert }}."
+
+      - alert: BronzewardAppWarning
+        expr: max by (alert) (bronzeward_app_alerts{alert=~"never-ready|returned|loss"}) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "An app serves, but look at it: {{ $labels.alert }}."
+
       - alert: BronzewardDrift
         expr: max by (cluster) (bronzeward_machines{state="drifted"}) > 0
         for: 10m

@@ -113,6 +113,38 @@ execution:                              # sending approved changes, and reading 
 #   worker: FILE                        # the evaluator of normalisers, if not the newest renderer
 #   interval: 10s                       # how often decisions are looked at
 
+# apps:                                 # programs with a database, kept on one host each
+#   control:
+#     endpoint: https://objects.example
+#     bucket: bronzeward                # versioned
+#     credentials: FILE                 # with aws_access_key_id and aws_secret_access_key
+#     signingRegion: us-east-1
+#     caFile: FILE                      # the store's authorities, if not the public ones
+#     plainHttp: false
+#   recipient: age1...                  # the public half of the hosts' key
+#   powerCheck: FILE                    # a program that prints off for a machine that is off for good
+#   powerAutomatic: false               # ask it about silent hosts without a person
+#   signedFor: 60s                      # from here on: the same on all agents
+#   requestMost: 120s
+#   clocks: 5s
+#   window: 120s                        # how long a move may serve nobody
+#   opening: 5s
+#   readyWithin: 30s
+#   settle: 20s
+#   stopGrace: 10s
+#   restartWait: 1s
+#   sync: 1s
+#   folderInterval: 60s
+#   poll: 1s
+#   rest: 5s
+#   freshFor: 10m
+#   unreadyWarning: 1h
+#   unreadyAbort: 6h
+#   wayBackMost: 15m
+#   fullFileInterval: 24h
+#   patrolInterval: 24h
+#   asideFor: 168h
+
 # operations:                           # probes and metrics, without a credential
 #   listen: 127.0.0.1:9464              # keep it off public networks
 #   interval: 15s                       # how long counts and answers of peers are kept

@@ -53,6 +53,7 @@ VALUES: dict[str, Any] = {
     "config.ingestion": {"lease": "21s"},
     "config.execution": {"driftInterval": "13m"},
     "config.observed": {"ceiling": "observe"},
+    "config.apps": {"window": "95s"},
     "config.operations.interval": "17s",
     "config.operations.drain": "8s",
     "config.log": {"format": "text"},

@@ -15,6 +15,7 @@ use axum::routing::{MethodFilter, on};
 use bronzeward_api::routes::{self, Access as Open, Endpoint, Verb};
 use bronzeward_core::problem::{Member, Problem, ProblemCode};
 use bronzeward_core::time::Span;
+use bronzeward_engine::app::{AppWorld, Deployment};
 use bronzeward_engine::ingestion::Ingester;
 use bronzeward_engine::observed::Observed;
 use bronzeward_engine::ports::Entropy;
@@ -92,6 +93,8 @@ pub struct App<W: World> {
     /// What a plan's diff is read with; none in a process without a renderer.
     pub renderer: Option<Arc<W::Renderer>>,
     pub observed: Arc<Observed<W>>,
+    /// None in a process without the block `apps`.
+    pub apps: Option<Deployment>,
     pub readers: Readers,
     pub notifier: Arc<W::Notifier>,
     pub cursor_key: CursorKey,
@@ -175,7 +178,7 @@ fn filter(verb: Verb) -> MethodFilter {
 }
 
 /// The router over the whole table. An unknown route or method authenticates first.
-pub fn router<W: World>(app: Arc<App<W>>) -> Router {
+pub fn router<W: AppWorld>(app: Arc<App<W>>) -> Router {
     let mut router = Router::new();
     for route in routes::all() {
         let method = if route.id == routes::Readiness::ID {

@@ -28,16 +28,19 @@ pub enum Class {
     AlertLog,
     /// One classification of a dependency at a time; held by a session.
     Dependency,
+    /// One writer of hosts, apps and moves at a time.
+    Apps,
 }
 
 impl Class {
-    pub const ALL: [Class; 6] = [
+    pub const ALL: [Class; 7] = [
         Class::Migration,
         Class::Installation,
         Class::IdempotencyKey,
         Class::ActOrder,
         Class::AlertLog,
         Class::Dependency,
+        Class::Apps,
     ];
 
     pub const fn number(self) -> i32 {
@@ -48,6 +51,7 @@ impl Class {
             Self::ActOrder => 4,
             Self::AlertLog => 5,
             Self::Dependency => 6,
+            Self::Apps => 7,
         }
     }
 }

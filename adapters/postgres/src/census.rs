@@ -1,6 +1,7 @@
 //! Counts and ages of an installation's records, for whoever watches it. No decision rests on them.
 
 use bronzeward_engine::ports::store::StoreError;
+use bronzeward_words::apps::{AppAlert, CustodyKind, MoveState};
 use bronzeward_words::observed::DecisionState;
 use diesel::prelude::*;
 use diesel::sql_types::{Array, Double, Text};
@@ -55,6 +56,19 @@ pub struct Census {
     /// By state, those that are not archived.
     pub decisions: Vec<Figure>,
     pub overdue_runs: Vec<Figure>,
+    /// By kind.
+    pub apps: Vec<Figure>,
+    /// By state.
+    pub moves: Vec<Figure>,
+    /// By alert, those that stand.
+    pub app_alerts: Vec<Figure>,
+    /// By an app's identifier and name, as the three that follow.
+    pub tenures: Vec<Figure>,
+    pub losses: Vec<Figure>,
+    /// What its last move was said to need.
+    pub move_needs: Vec<Figure>,
+    /// And by kind: how long its last move was in each.
+    pub move_kinds: Vec<Figure>,
     /// From approval to completion, by cluster.
     pub applies: Vec<Lengths>,
     /// From request to end, by state.
@@ -167,17 +181,51 @@ fn pending_inputs(figure: &str) -> String {
 const INPUT_AGE: &str = "extract(epoch FROM clock_timestamp() - min(received_at))";
 
 fn decisions() -> String {
-    format!(
-        "SELECT ARRAY[word], count(d.id) FROM unnest('{{{}}}'::text[]) word
-           LEFT JOIN observed_decision d ON d.state = word AND NOT d.archived
-          GROUP BY 1",
-        DecisionState::WORDS.join(",")
-    )
+    let kept = "(SELECT state FROM observed_decision WHERE NOT archived) kept";
+    by_word(DecisionState::WORDS, kept, "state")
 }
 
 const OVERDUE_RUNS: &str = "
     SELECT ARRAY[]::text[], count(*) FROM observed_run
      WHERE closed_at IS NULL AND overdue AND outcome IS NULL";
+
+/// How many of `rows` have each word in `column`.
+fn by_word(words: &[&str], rows: &str, column: &str) -> String {
+    format!(
+        "SELECT ARRAY[word], count({column}) FROM unnest('{{{}}}'::text[]) word
+           LEFT JOIN {rows} ON {column} = word
+          GROUP BY 1",
+        words.join(",")
+    )
+}
+
+const STANDING: &str = "(SELECT alert FROM app_alert WHERE stands) standing";
+
+const TENURES: &str = "
+    SELECT ARRAY[a.id::text, a.name],
+           (SELECT count(*) FROM app_entry WHERE app_id = a.id AND what = 'tenure-begun')
+      FROM app a WHERE a.kind <> 'gone'";
+
+const LOSSES: &str = "SELECT ARRAY[id::text, name], losses FROM app WHERE kind <> 'gone'";
+
+/// Of each app, the last move that was ever ready.
+const LAST_MOVES: &str = "
+    app a CROSS JOIN LATERAL (
+        SELECT id, needs_s FROM app_move
+         WHERE app_id = a.id AND a.kind <> 'gone' AND needs_s IS NOT NULL
+         ORDER BY at DESC LIMIT 1) m";
+
+fn move_needs() -> String {
+    format!("SELECT ARRAY[a.id::text, a.name], m.needs_s FROM {LAST_MOVES}")
+}
+
+fn move_kinds() -> String {
+    format!(
+        "SELECT ARRAY[a.id::text, a.name, e.from_kind], sum(e.took_ms) / 1000 FROM {LAST_MOVES}
+           JOIN app_entry e ON e.move_id = m.id AND e.from_kind <> 'serving'
+          GROUP BY 1"
+    )
+}
 
 const APPLIES: &str = "
     SELECT o.cluster_id::text, e.at - a.at
@@ -229,6 +277,19 @@ impl Census {
             oldest_input: tx.load(figures(&pending_inputs(INPUT_AGE))).await?,
             decisions: tx.load(figures(&decisions())).await?,
             overdue_runs: tx.load(figures(OVERDUE_RUNS)).await?,
+            apps: tx
+                .load(figures(&by_word(CustodyKind::WORDS, "app", "kind")))
+                .await?,
+            moves: tx
+                .load(figures(&by_word(MoveState::WORDS, "app_move", "state")))
+                .await?,
+            app_alerts: tx
+                .load(figures(&by_word(AppAlert::WORDS, STANDING, "alert")))
+                .await?,
+            tenures: tx.load(figures(TENURES)).await?,
+            losses: tx.load(figures(LOSSES)).await?,
+            move_needs: tx.load(figures(&move_needs())).await?,
+            move_kinds: tx.load(figures(&move_kinds())).await?,
             applies: tx.load(lengths(APPLIES)).await?,
             publications: tx.load(lengths(PUBLICATIONS)).await?,
         };

@@ -5,6 +5,7 @@
 
 mod adoption;
 pub mod advisory;
+mod app;
 pub mod census;
 pub mod closing;
 mod continuation;

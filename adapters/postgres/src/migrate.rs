@@ -127,6 +127,12 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0015_desired_values.sql"),
         published: None,
     },
+    Migration {
+        version: 16,
+        name: "apps",
+        sql: include_str!("../../../migrations/0016_apps.sql"),
+        published: None,
+    },
 ];
 
 impl Migration {

@@ -55,6 +55,104 @@ diesel::table! {
 }
 
 diesel::table! {
+    app (id) {
+        id -> Text,
+        name -> Text,
+        kind -> Text,
+        host_id -> Nullable<Text>,
+        host_since -> Nullable<Timestamptz>,
+        settings_id -> Text,
+        found -> Bool,
+        principal_id -> Nullable<Text>,
+        role -> Nullable<Text>,
+        at -> Timestamptz,
+        custody -> Nullable<Text>,
+        revision -> Int8,
+        losses -> Int8,
+    }
+}
+
+diesel::table! {
+    app_alert (app_id, alert, about) {
+        app_id -> Text,
+        alert -> Text,
+        about -> Text,
+        say -> Text,
+        since -> Timestamptz,
+        stands -> Bool,
+    }
+}
+
+diesel::table! {
+    app_entry (app_id, revision) {
+        app_id -> Text,
+        revision -> Int8,
+        at -> Timestamptz,
+        author -> Text,
+        what -> Text,
+        from_kind -> Text,
+        to_kind -> Text,
+        move_id -> Nullable<Text>,
+        took_ms -> Nullable<Int8>,
+    }
+}
+
+diesel::table! {
+    app_instruction (id) {
+        id -> Text,
+        number -> Int8,
+        app_id -> Nullable<Text>,
+        host_id -> Nullable<Text>,
+        move_id -> Nullable<Text>,
+        settings_id -> Nullable<Text>,
+        kind -> Text,
+        words -> Nullable<Text>,
+        stakes -> Array<Nullable<Text>>,
+        principal_id -> Text,
+        role -> Text,
+        epoch -> Text,
+        act_id -> Text,
+        at -> Timestamptz,
+        state -> Text,
+        refusal -> Nullable<Text>,
+        say -> Nullable<Text>,
+    }
+}
+
+diesel::table! {
+    app_move (id) {
+        id -> Text,
+        app_id -> Text,
+        from_host -> Text,
+        to_host -> Text,
+        cutover -> Nullable<Text>,
+        window_s -> Nullable<Int8>,
+        principal_id -> Nullable<Text>,
+        role -> Nullable<Text>,
+        at -> Timestamptz,
+        state -> Text,
+        record -> Nullable<Text>,
+        self_approval -> Bool,
+        ended_at -> Nullable<Timestamptz>,
+        offline_ms -> Nullable<Int8>,
+        refusal -> Nullable<Text>,
+        say -> Nullable<Text>,
+        needs_s -> Nullable<Int8>,
+    }
+}
+
+diesel::table! {
+    app_settings (id) {
+        id -> Text,
+        app_id -> Text,
+        settings -> Text,
+        principal_id -> Nullable<Text>,
+        role -> Nullable<Text>,
+        at -> Timestamptz,
+    }
+}
+
+diesel::table! {
     approval (id) {
         id -> Text,
         plan_id -> Text,
@@ -365,6 +463,20 @@ diesel::table! {
         fragment_revision_id -> Nullable<Text>,
         profile_revision_id -> Nullable<Text>,
         assignment_revision_id -> Nullable<Text>,
+    }
+}
+
+diesel::table! {
+    host (id) {
+        id -> Text,
+        name -> Text,
+        region -> Text,
+        machine_id -> Nullable<Text>,
+        principal_id -> Nullable<Text>,
+        role -> Nullable<Text>,
+        at -> Timestamptz,
+        card -> Nullable<Text>,
+        lost_at -> Nullable<Timestamptz>,
     }
 }
 
@@ -1254,6 +1366,19 @@ diesel::joinable!(adoption_record -> operation (operation_id));
 diesel::joinable!(adoption_record -> plan (plan_id));
 diesel::joinable!(adoption_record -> recovery_epoch (epoch));
 diesel::joinable!(adoption_record -> release (release_id));
+diesel::joinable!(app -> principal (principal_id));
+diesel::joinable!(app_entry -> app (app_id));
+diesel::joinable!(app_instruction -> act (act_id));
+diesel::joinable!(app_instruction -> app (app_id));
+diesel::joinable!(app_instruction -> app_move (move_id));
+diesel::joinable!(app_instruction -> app_settings (settings_id));
+diesel::joinable!(app_instruction -> host (host_id));
+diesel::joinable!(app_instruction -> principal (principal_id));
+diesel::joinable!(app_instruction -> recovery_epoch (epoch));
+diesel::joinable!(app_move -> app (app_id));
+diesel::joinable!(app_move -> principal (principal_id));
+diesel::joinable!(app_settings -> app (app_id));
+diesel::joinable!(app_settings -> principal (principal_id));
 diesel::joinable!(approval -> act (act_id));
 diesel::joinable!(approval -> machine (machine_id));
 diesel::joinable!(approval -> plan (plan_id));
@@ -1308,6 +1433,7 @@ diesel::joinable!(head -> cluster (cluster_id));
 diesel::joinable!(head -> fragment_revision (fragment_revision_id));
 diesel::joinable!(head -> machine (machine_id));
 diesel::joinable!(head -> profile_revision (profile_revision_id));
+diesel::joinable!(host -> principal (principal_id));
 diesel::joinable!(idempotency_record -> act (act_id));
 diesel::joinable!(idempotency_record -> operation (operation_id));
 diesel::joinable!(idempotency_record -> principal (principal_id));

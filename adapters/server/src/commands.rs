@@ -18,6 +18,7 @@ use bronzeward_words::rules::Rules;
 use clap::{Args, CommandFactory as _, Parser, Subcommand};
 use tokio::signal::unix::{SignalKind, signal};
 
+use crate::apps::ObjectsCommand;
 use crate::check_token;
 use crate::config::Config;
 use crate::doctor::{CheckConfig, Doctor};
@@ -100,6 +101,11 @@ pub enum Command {
     Decisions {
         #[command(subcommand)]
         command: DecisionsCommand,
+    },
+    /// The object store that holds the custodies of apps.
+    Objects {
+        #[command(subcommand)]
+        command: ObjectsCommand,
     },
     /// Carry out approved decisions, or read the world for their end, until a SIGTERM or SIGINT.
     Runner {
@@ -191,6 +197,7 @@ async fn run<R: Rules, D: Renderer + 'static>(
         }
         Command::Token { command } => tokens::run(command, rules).await,
         Command::Decisions { command } => command.run(rules).await,
+        Command::Objects { command } => command.run().await,
         Command::Runner { config } => {
             bronzeward_runner::run(&config).await?;
             Ok(Vec::new())

@@ -3,6 +3,7 @@
 //! It is a library, so that tests can run the same server with a rule dropped or with gates
 //! before its ports; the binary names the enforced rules.
 
+mod apps;
 mod check_token;
 pub mod commands;
 pub mod config;
@@ -22,6 +23,7 @@ mod paced;
 mod pages;
 pub mod parts;
 mod peers;
+mod power;
 mod provider;
 mod publication;
 mod readiness;

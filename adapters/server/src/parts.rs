@@ -99,6 +99,7 @@ pub struct Bells {
     publication: Arc<Bell>,
     dispatch: Arc<Bell>,
     observed: Arc<Bell>,
+    app: Arc<Bell>,
 }
 
 impl Bells {
@@ -107,6 +108,7 @@ impl Bells {
             Wake::Publication => &self.publication,
             Wake::Dispatch => &self.dispatch,
             Wake::Observed => &self.observed,
+            Wake::App => &self.app,
         }
     }
 }
@@ -142,6 +144,7 @@ impl AlertSink for LoggedAlerts {
                 "a machine holds a configuration that Applied does not describe"
             ),
             Alert::Dependency(alert) => crate::dependency::line(&alert),
+            Alert::App(alert) => crate::apps::line(&alert),
             Alert::DecisionWaits(decision) => tracing::warn!(
                 event = "decision-waits",
                 %decision,

@@ -58,6 +58,8 @@ pub enum ServeError {
     Listener,
     #[error("orphans: {0}")]
     Orphans(bronzeward_engine::ingestion::orphans::Failed),
+    #[error("apps.control: {0}")]
+    Objects(bronzeward_apps::ports::Fault),
     #[error("runner: {0}")]
     Runner(#[from] bronzeward_runner::Refused),
     #[error("token: {0}")]
@@ -193,6 +195,10 @@ async fn start<R: Rules, D: Renderer + 'static>(
     let (observed, stop) = (Arc::new(observed), shutdown.clone());
     let observer = Arc::clone(&observed);
     tokio::spawn(async move { observer.run(stop.wait()).await });
+    let apps = match &config.apps {
+        Some(apps) => Some(crate::apps::run(apps, &db, &notifier, shutdown).await?),
+        None => None,
+    };
     let recoverer = crate::execution::recoverer(config, &db, renderer.as_ref())?;
     let started = db.clone();
     let unready = crate::readiness::unready(pool, shutdown.clone(), move || started.start_mode());
@@ -214,6 +220,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
         previewer: worker.map(Previewer::new),
         renderer,
         observed,
+        apps,
         readers: bronzeward_http::sent::Readers::default(),
         notifier,
         cursor_key: CursorKey::new(cursor_key),

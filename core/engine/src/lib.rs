@@ -4,6 +4,7 @@
 //! own. So nothing here has a runtime, a socket, a clock or randomness, and awaits nothing but a
 //! port.
 
+pub mod app;
 pub mod decide;
 pub mod dependency;
 pub mod draft;

@@ -8,9 +8,6 @@ use serde::{Deserialize, Serialize};
 use crate::bodies::common::Acting;
 use crate::value::Timestamp;
 
-/// How many of its instructions an app or a host is answered with.
-pub const INSTRUCTIONS_SHOWN: usize = 20;
-
 /// It is `open` when it is recorded. Its app or its host says what became of it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Instruction {

@@ -1,4 +1,4 @@
-//! An operation's events: a page of them, or a stream that follows the operation to its end.
+//! An operation's events as a page, and streams that follow an operation or an app to its end.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -8,19 +8,23 @@ use std::time::Duration;
 use axum::response::sse::{Event as Sent, KeepAlive, Sse};
 use bronzeward_api::bodies::common::Page as WirePage;
 use bronzeward_api::bodies::timeline::Event;
-use bronzeward_api::routes;
+use bronzeward_api::routes::{self, Endpoint};
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::time::DbTime;
+use bronzeward_engine::app::AppWorld;
 use bronzeward_engine::ports::store::{
-    EntryRow, EventsOf, List, Order, Page, Read, RequestReads, Store, StoreError,
+    AppEntryRow, AppReads, AppRow, AppTimeline, EntryRow, EventsOf, List, Order, Page, Paged, Read,
+    RequestReads, Store, StoreError,
 };
 use bronzeward_engine::request::Refused;
-use bronzeward_engine::world::{Db, World};
+use bronzeward_engine::rows::OperationRow;
+use bronzeward_engine::world::Db;
 use bronzeward_words::OperationState;
-use bronzeward_words::id::{EpochId, OperationId};
+use bronzeward_words::apps::CustodyKind;
+use bronzeward_words::id::{AppId, EpochId, OperationId};
 
 use super::wire;
-use crate::call::{Call, closing, missing};
+use crate::call::{Accepted, Call, closing, missing, unreadable};
 use crate::reply::{Answered, Handled, ok};
 use crate::{cursor, query};
 
@@ -41,12 +45,12 @@ fn event(row: &EntryRow, epoch: EpochId) -> Result<Event, Refused> {
 }
 
 /// The operation's own events, or the entries of its machine's timeline that name it.
-pub async fn events<W: World>(
+pub async fn events<W: AppWorld>(
     call: Call<'_, W, routes::ListOperationEvents>,
 ) -> Handled<routes::ListOperationEvents> {
     let id = call.at.operation;
     if call.header("accept").contains("text/event-stream") {
-        return stream(&call, id).await;
+        return stream(&call, Followed::Operation(id)).await;
     }
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, Order::Own);
@@ -82,15 +86,80 @@ pub async fn events<W: World>(
     }))
 }
 
+/// What a stream is of.
+#[derive(Clone, Copy)]
+pub(super) enum Followed {
+    Operation(OperationId),
+    App(AppId),
+}
+
+/// An event's number, type and data.
+type Told = (i64, &'static str, String);
+
+impl Followed {
+    /// Whether it has ended; none where there is no such thing.
+    async fn has_ended<S: AppReads>(self, rows: &mut S) -> Result<Option<bool>, StoreError> {
+        Ok(match self {
+            Self::Operation(id) => {
+                let row: Option<OperationRow> = rows.read(id).await?;
+                let state = row.map(|row| OperationState::parse(&row.state));
+                state.map(|state| state.is_none_or(OperationState::is_terminal))
+            }
+            Self::App(id) => {
+                let row: Option<AppRow> = rows.read(id).await?;
+                row.map(|row| row.kind == CustodyKind::Gone)
+            }
+        })
+    }
+
+    async fn after<S: AppReads>(
+        self,
+        rows: &mut S,
+        epoch: EpochId,
+        after: Option<i64>,
+    ) -> Result<Paged<Told>, Refused> {
+        let page = Page {
+            after,
+            ..Page::first(BATCH)
+        };
+        let mut items = Vec::new();
+        let more = match self {
+            Self::Operation(id) => {
+                let read: Paged<EntryRow> =
+                    rows.list(&EventsOf(id), &page).await.map_err(unreadable)?;
+                for row in &read.items {
+                    let text = serde_json::to_string(&event(row, epoch)?);
+                    items.push((row.number, row.kind.as_str(), text.unwrap_or_default()));
+                }
+                read.more
+            }
+            Self::App(id) => {
+                let page = page.of(|number| number.max(0).cast_unsigned());
+                let read: Paged<AppEntryRow> = rows
+                    .list(&AppTimeline(id), &page)
+                    .await
+                    .map_err(unreadable)?;
+                for row in read.items {
+                    let (number, what) = (row.revision.cast_signed(), row.what.as_str());
+                    let text = serde_json::to_string(&super::app::entry(row));
+                    items.push((number, what, text.unwrap_or_default()));
+                }
+                read.more
+            }
+        };
+        Ok(Paged { items, more })
+    }
+}
+
 /// Whether a client may open a stream now, and its first events.
-async fn stream<W: World>(
-    call: &Call<'_, W, routes::ListOperationEvents>,
-    id: OperationId,
-) -> Handled<routes::ListOperationEvents> {
+pub(super) async fn stream<W: AppWorld, E: Endpoint>(
+    call: &Accepted<'_, W>,
+    of: Followed,
+) -> Handled<E> {
     let (mut snapshot, read) = call.read().await?;
     let found = async {
         let now = snapshot.clock().await?;
-        Ok((now, snapshot.read(id).await?.is_some()))
+        Ok((now, of.has_ended(&mut snapshot).await?.is_some()))
     }
     .await;
     let (now, known) = closing(snapshot, found).await?;
@@ -105,7 +174,7 @@ async fn stream<W: World>(
     let follows = Follows::<W> {
         db: call.app.db.clone(),
         stopping: Arc::clone(&call.app.stopping),
-        operation: id,
+        of,
         epoch: read.epoch,
         until: call.who.expires_at,
         after: resumed.unwrap_or(None),
@@ -141,10 +210,10 @@ fn resumed(last: &str, epoch: EpochId) -> Result<Option<i64>, NotResumable> {
 }
 
 /// A stream between two events.
-struct Follows<W: World> {
+struct Follows<W: AppWorld> {
     db: Db<W>,
     stopping: Arc<dyn Fn() -> bool + Send + Sync>,
-    operation: OperationId,
+    of: Followed,
     epoch: EpochId,
     /// When the token that opened the stream expires.
     until: DbTime,
@@ -153,8 +222,8 @@ struct Follows<W: World> {
     ended: bool,
 }
 
-impl<W: World> Follows<W> {
-    /// The next event; none once the operation has ended, the token has expired, the epoch is
+impl<W: AppWorld> Follows<W> {
+    /// The next event; none once what is followed has ended, the token has expired, the epoch is
     /// another or the server stops. The client then knows by the last event's identifier where to
     /// go on.
     async fn next(&mut self) -> Option<Sent> {
@@ -173,37 +242,29 @@ impl<W: World> Follows<W> {
     }
 
     async fn look(&mut self) -> Result<(), Refused> {
-        let page = Page {
-            after: self.after,
-            ..Page::first(BATCH)
-        };
+        let (of, epoch, after) = (self.of, self.epoch, self.after);
         let snapshot = self.db.store().snapshot().await;
-        let mut snapshot = snapshot.map_err(crate::call::unreadable)?;
+        let mut snapshot = snapshot.map_err(unreadable)?;
         let found = async {
             let now = snapshot.clock().await?;
             let installation = snapshot.installation().await?;
-            let operation = snapshot.read(self.operation).await?;
-            let events = snapshot.list(&EventsOf(self.operation), &page).await?;
-            Ok::<_, StoreError>((now, installation, operation, events))
+            let ended = of.has_ended(&mut snapshot).await?;
+            let events = of.after(&mut snapshot, epoch, after).await;
+            Ok::<_, StoreError>((now, installation, ended, events))
         }
         .await;
-        let (now, installation, operation, events) = closing(snapshot, found).await?;
-        if installation.epoch != self.epoch || now >= self.until {
+        let (now, installation, ended, events) = closing(snapshot, found).await?;
+        if installation.epoch != epoch || now >= self.until {
             self.ended = true;
             return Ok(());
         }
-        for row in &events.items {
-            let event = event(row, self.epoch)?;
-            let text = serde_json::to_string(&event).unwrap_or_default();
-            let sent = Sent::default()
-                .id(event.id)
-                .event(row.kind.as_str())
-                .data(text);
-            self.ready.push_back(sent);
-            self.after = Some(row.number);
+        let events = events?;
+        for (number, kind, text) in events.items {
+            let sent = Sent::default().id(format!("{epoch}:{number}"));
+            self.ready.push_back(sent.event(kind).data(text));
+            self.after = Some(number);
         }
-        let state = operation.and_then(|row| OperationState::parse(&row.state));
-        self.ended = !events.more && state.is_none_or(OperationState::is_terminal);
+        self.ended = !events.more && ended.unwrap_or(true);
         Ok(())
     }
 }

@@ -3,6 +3,7 @@
 //! Conversions between wire bodies and core types stand beside the handlers of their
 //! resource; `wire` has those that several share.
 
+mod app;
 mod approval;
 mod cluster;
 mod dependency;
@@ -33,8 +34,8 @@ use std::pin::Pin;
 
 use axum::response::Response;
 use bronzeward_api::routes::{self, Endpoint, Route};
+use bronzeward_engine::app::AppWorld;
 use bronzeward_engine::request::Refused;
-use bronzeward_engine::world::World;
 
 use crate::call::{Accepted, Call};
 
@@ -52,7 +53,7 @@ macro_rules! served {
         pub const SERVED: &[&Route] = &[$(routes::$route::ROUTE),+];
 
         /// What serves a route; none of one without a handler.
-        pub fn serve<W: World>(route: &Route) -> Option<Serve<W>> {
+        pub fn serve<W: AppWorld>(route: &Route) -> Option<Serve<W>> {
             $(if route.id == routes::$route::ID {
                 return Some(|accepted| Box::pin(async move {
                     let call = Call::<W, routes::$route>::new(accepted)?;
@@ -163,6 +164,25 @@ served! {
     StartObservationRun => observed::start,
     EndObservationRun => observed::end,
     TakeVerificationRead => observed::take_read,
+    ListHosts => app::hosts,
+    ReadHost => app::host,
+    ReadStakes => app::stakes,
+    EnrolHost => app::enrol,
+    ReportHostLost => app::report_lost,
+    ListApps => app::list,
+    ReadApp => app::read,
+    ReadAppSettings => app::settings,
+    ReadAppTimeline => app::timeline,
+    CreateApp => app::create,
+    ChangeAppSettings => app::change_settings,
+    RescueApp => app::rescue,
+    ClearApp => app::clear,
+    DeleteApp => app::delete,
+    ListMoves => app::moves,
+    ReadMove => app::read_move,
+    RequestMove => app::request_move,
+    ApproveMove => app::approve,
+    AbortMove => app::abort,
     ListActs => system::acts,
     ReadIdentity => system::identity,
     ReadServer => system::server,

@@ -4,7 +4,9 @@
 use bronzeward_api::API_REVISION;
 use bronzeward_api::bodies::act::Act;
 use bronzeward_api::bodies::identity::Identity;
-use bronzeward_api::bodies::server::{Feature, IngestionClaim, Server, StartMode as WireStart};
+use bronzeward_api::bodies::server::{
+    Feature, IngestionClaim, Server, ServerApps, StartMode as WireStart,
+};
 use bronzeward_api::openapi;
 use bronzeward_api::routes;
 use bronzeward_core::problem::Problem;
@@ -113,6 +115,9 @@ pub async fn server<W: World>(
             }),
         plan_defaults: served.plan_defaults.clone(),
         peers: Some((call.app.peers)().await),
+        apps: call.app.apps.as_ref().map(|apps| ServerApps {
+            recipient: apps.recipient.clone(),
+        }),
     }))
 }
 

@@ -91,6 +91,8 @@ fn a_recovery_start_serves_what_its_stage_allows() {
                 | routes::UnfreezeMachine::ID
                 | routes::ContinueRelease::ID
                 | routes::PreviewDraft::ID
+                | routes::RequestMove::ID
+                | routes::ApproveMove::ID
         );
         let normal = entry.then_some(ProblemCode::Conflict);
         assert_eq!(code(each, StartMode::Normal), normal, "{id:?}");

@@ -26,7 +26,7 @@ use crate::convert::{Out, fault, one};
 use crate::load_locked;
 use crate::schema::observed_state;
 use crate::store::{Access, PgRows, PgTx};
-use crate::stored::spelling::{parts, spelled};
+use crate::stored::spelling::{documents, parts};
 use crate::stored::{Assigned, Stored, stored};
 
 impl<M: Access> ObservedReads for PgRows<M> {}
@@ -41,17 +41,6 @@ fn digest(names: &[&str]) -> Vec<u8> {
         hash.update(name);
     }
     hash.finalize().to_vec()
-}
-
-/// Types that are one column of JSON as text.
-macro_rules! documents {
-    ($($type:ty),+ $(,)?) => {
-        spelled! {$(
-            $type as String, |it| serde_json::to_string(it).expect("its keys are texts"), |text| {
-                serde_json::from_str(&text).ok()
-            };
-        )+}
-    };
 }
 
 documents!(

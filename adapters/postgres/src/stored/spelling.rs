@@ -61,6 +61,19 @@ macro_rules! texts {
 
 pub(crate) use texts;
 
+/// Types that are one column of JSON as text.
+macro_rules! documents {
+    ($($type:ty),+ $(,)?) => {
+        $crate::stored::spelling::spelled! {$(
+            $type as String, |it| serde_json::to_string(it).expect("its keys are texts"), |text| {
+                serde_json::from_str(&text).ok()
+            };
+        )+}
+    };
+}
+
+pub(crate) use documents;
+
 /// A struct that is a column for each field, in this order.
 macro_rules! parts {
     ($type:ident { $($name:ident: $of:ty),+ $(,)? }) => {

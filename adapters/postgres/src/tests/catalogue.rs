@@ -85,7 +85,8 @@ async fn an_identifier_column_takes_its_own_form_only() {
     let client = support::session(&database).await;
     let prefixes = [
         "cl", "mch", "frv", "prv", "asr", "ibr", "drf", "rel", "dep", "dal", "ep", "pln", "apr",
-        "op", "att", "obs", "idn", "tok", "ing", "act", "req", "pvw", "ocf", "dcn", "ver",
+        "op", "att", "obs", "idn", "tok", "ing", "act", "req", "pvw", "ocf", "dcn", "ver", "hst",
+        "app", "ast", "mov", "ins",
     ];
     for prefix in prefixes {
         let own = id(prefix, 3);

@@ -7,10 +7,12 @@ use super::support::{self, id};
 use tokio_postgres::Client;
 
 /// Rows of these are inserted and never changed.
-const IMMUTABLE: [&str; 51] = [
+const IMMUTABLE: [&str; 53] = [
     "accounting",
     "act",
     "adoption_record",
+    "app_entry",
+    "app_settings",
     "approval",
     "approval_revocation",
     "assignment_fragment",
@@ -62,7 +64,11 @@ const IMMUTABLE: [&str; 51] = [
 ];
 
 /// These change in place and are never deleted from.
-const MUTABLE: [&str; 25] = [
+const MUTABLE: [&str; 30] = [
+    "app",
+    "app_alert",
+    "app_instruction",
+    "app_move",
     "automation_token",
     "cluster",
     "dependency_monitor",
@@ -71,6 +77,7 @@ const MUTABLE: [&str; 25] = [
     "draft_entry",
     "drift_record",
     "head",
+    "host",
     "installation_state",
     "machine",
     "machine_state",

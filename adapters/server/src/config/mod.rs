@@ -3,6 +3,7 @@
 //! An error names the place and the rule, never the value that stands there. What only the
 //! operator can know has no default (`execution.maxTransportDeadline`).
 
+mod apps;
 mod auth;
 mod database;
 mod examine;
@@ -20,6 +21,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
+pub use apps::Apps;
 pub use auth::{Auth, DeniedSubject, Oidc, Roles};
 pub use database::Database;
 pub use observed::Observed;
@@ -77,6 +79,7 @@ pub struct Config {
     pub execution: Option<Execution>,
     #[serde(default)]
     pub observed: Observed,
+    pub apps: Option<Apps>,
     #[serde(default)]
     pub operations: Operations,
     #[serde(default)]
@@ -208,6 +211,7 @@ impl Config {
         self.auth.check(faults);
         self.check_sign_in(faults);
         self.observed.check(faults);
+        self.apps.iter().for_each(|part| part.check(faults));
         self.operations.check(faults);
         if let Some(provider) = &self.provider {
             provider.check(faults);

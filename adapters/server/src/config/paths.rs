@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
-use super::{Config, Faults, Provider};
+use super::{Apps, Config, Faults, Provider};
 
 /// The variable by which systemd says where a service's credentials are.
 pub(super) const CREDENTIALS: &str = "CREDENTIALS_DIRECTORY";
@@ -56,6 +56,7 @@ fn paths(config: &mut Config) -> Vec<(&'static str, &mut PathBuf)> {
     }
     let evaluator = config.observed.worker.as_mut();
     paths.extend(evaluator.map(|file| ("observed.worker", file)));
+    paths.extend(config.apps.iter_mut().flat_map(Apps::files));
     let secret = config
         .web
         .as_mut()

@@ -85,14 +85,26 @@ fn parts(config: &Config, faults: &mut Faults) {
         let evaluator = config.observed.worker.iter();
         let evaluator = evaluator.map(|file| ("observed.worker", file));
         for (place, file) in one.chain(each).chain(evaluator) {
-            if !file.is_file() || access(file, Access::EXEC_OK).is_err() {
-                faults.add(place, "names a program that this user may run");
+            if !is_program(file) {
+                faults.add(place, RUNNABLE);
             }
+        }
+    }
+    if let Some(apps) = &config.apps {
+        faults.0.extend(apps.bucket().err());
+        if !apps.power_check.as_deref().is_none_or(is_program) {
+            faults.add("apps.powerCheck", RUNNABLE);
         }
     }
     if config.listen.port() != 0 && config.operations.listen == Some(config.listen) {
         faults.add("operations.listen", "is another address than listen");
     }
+}
+
+const RUNNABLE: &str = "names a program that this user may run";
+
+fn is_program(file: &Path) -> bool {
+    file.is_file() && access(file, Access::EXEC_OK).is_ok()
 }
 
 fn of_provider(named: &Provider, faults: &mut Faults) {

@@ -87,6 +87,7 @@ pub(super) fn register(
         &census.dependencies,
     );
     observed(&mut named, census);
+    apps(&mut named, census);
     let ended = census.ended_operations.iter();
     named.counter(
         ("operations_ended", &["kind", "outcome"], "Ended operations"),
@@ -142,6 +143,41 @@ fn observed(named: &mut Named<'_>, census: &Census) {
             "Runs without a proven end after their timeout",
         ),
         &census.overdue_runs,
+    );
+}
+
+fn apps(named: &mut Named<'_>, census: &Census) {
+    const APP: &[&str] = &["app", "name"];
+    named.gauge(("apps", &["kind"], "Apps"), &census.apps);
+    named.gauge(("moves", &["state"], "Moves"), &census.moves);
+    named.gauge(
+        ("app_alerts", &["alert"], "Alerts that stand"),
+        &census.app_alerts,
+    );
+    let tenures = census.tenures.iter();
+    named.counter(
+        ("app_tenures", APP, "Tenures begun"),
+        tenures.map(|row| (&row.words[..], row.value as u64)),
+    );
+    named.gauge(
+        ("app_losses", APP, "Losses that the custody names"),
+        &census.losses,
+    );
+    named.gauge(
+        (
+            "app_move_needs_seconds",
+            APP,
+            "What the last move was to need",
+        ),
+        &census.move_needs,
+    );
+    named.gauge(
+        (
+            "app_move_seconds",
+            &["app", "name", "kind"],
+            "Time of the last move in each kind",
+        ),
+        &census.move_kinds,
     );
 }
 

@@ -23,6 +23,8 @@ const QUIET: &str = r#"
     machines{cluster="a",state="converged"} 9x300
     machine_reading_age_seconds{cluster="a"} 890x300
     runs_overdue 1x3 0x300
+    app_alerts{alert="stranded"} 0x300
+    app_alerts{alert="loss"} 0x300
     input_oldest_seconds 0+60x5 0x300
     decisions{instance="a",state="closed_and_rearmed"} 8990x300
     decisions{instance="b",state="closed_and_rearmed"} 8990x300
@@ -45,6 +47,8 @@ const CAUSES: &str = r#"
     Drift 10 machines{cluster="a",state="drifted"} 1x20
     NotRead 16 machine_reading_age_seconds{cluster="a"} 0+60x20
     RunOverdue 5 runs_overdue 1x20
+    AppIncident 3 app_alerts{alert="stranded"} 0x2 1x9
+    AppWarning 3 app_alerts{alert="loss"} 0x2 1x9
     InputsWait 6 input_oldest_seconds 0+60x9
     DecisionsNearLimit 3 decisions{instance="a",state="rejected"} 7+1x9
     ApprovalWaits 1 plan_oldest_seconds{cluster="a",state="proposed"} 28800+60x9

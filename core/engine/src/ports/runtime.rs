@@ -7,7 +7,7 @@ use bronzeward_core::drift::Cause;
 pub use bronzeward_words::Wake;
 use bronzeward_words::id::{DecisionId, MachineId, ObservationId, OperationId};
 
-use super::store::DependencyAlert;
+use super::store::{AppAlertRow, DependencyAlert};
 
 /// 128 random bits at a time. Identifiers and ETag tokens are made of nothing else.
 pub trait Entropy: Send + Sync + 'static {
@@ -53,6 +53,8 @@ pub enum Alert {
     RunOverdue(OperationId),
     /// A difference gets no decision, because there are as many as the limit allows.
     DecisionsFull,
+    /// Something about an app has begun, or has ended and no longer `stands`.
+    App(Box<AppAlertRow>),
 }
 
 pub trait AlertSink: Send + Sync + 'static {

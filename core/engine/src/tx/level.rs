@@ -47,7 +47,7 @@
 #[diagnostic::on_unimplemented(
     message = "a transaction at level `{Self}` may no longer lock `{L}`",
     label = "`{L}` comes at or before `{Self}` in the lock order",
-    note = "take the locks in this order: Key, InstallationState, Machines, Observed, Heads, Draft, Claims, Principals, Approvals, PlanStates, Operations, Rollout, Dependencies, AlertLog, Monitor, Acts"
+    note = "take the locks in this order: Key, InstallationState, Machines, Observed, Apps, Heads, Draft, Claims, Principals, Approvals, PlanStates, Operations, Rollout, Dependencies, AlertLog, Monitor, Acts"
 )]
 pub trait Before<L>: sealed::Level {}
 
@@ -79,7 +79,8 @@ levels!(
     InstallationState after Key,
     Machines after InstallationState,
     Observed after Machines,
-    Heads after Observed,
+    Apps after Observed,
+    Heads after Apps,
     Draft after Heads,
     Claims after Draft,
     Principals after Claims,
@@ -127,7 +128,7 @@ mod tests {
     // Compiling is the test: each pair of levels is ordered one way and not the other.
     #[test]
     fn the_levels_are_in_one_order_and_none_comes_before_itself() {
-        every_pair!(Start Key InstallationState Machines Observed Heads Draft Claims Principals
+        every_pair!(Start Key InstallationState Machines Observed Apps Heads Draft Claims Principals
             Approvals PlanStates Operations Rollout Dependencies AlertLog Monitor);
     }
 }

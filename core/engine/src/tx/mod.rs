@@ -31,14 +31,14 @@ pub use transact::{Abort, Committed, Ended, Failure, Kind, Refusal, transact};
 use transact::Lent;
 
 use crate::ports::store::{
-    DependencyRow, LockMode, ObservedState, Select, StoreError, StoreTx, TheObserved,
+    AppWrites, DependencyRow, LockMode, ObservedState, Select, StoreError, StoreTx, TheObserved,
 };
 use crate::rows::{
     ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
 };
 use bronzeward_words::id::HeadId;
 use level::{
-    AlertLog, Approvals, Before, Claims, Dependencies, Draft, Heads, InstallationState, Key,
+    AlertLog, Approvals, Apps, Before, Claims, Dependencies, Draft, Heads, InstallationState, Key,
     Machines, Monitor, Observed, Operations, PlanStates, Principals, Rollout, Start,
 };
 
@@ -198,6 +198,16 @@ impl<T: StoreTx, L> Tx<T, L> {
         let (key, mode) = (BTreeSet::from([TheObserved]), Some(LockMode::Update));
         let row = self.raw.lock_rows(&key, mode).await?.pop();
         Ok((self.down(), row.ok_or(StoreError::Fault)?))
+    }
+
+    /// The one lock under which hosts, apps and moves change.
+    pub async fn lock_apps(mut self) -> Result<Tx<T, Apps>, StoreError>
+    where
+        T: AppWrites,
+        L: Before<Apps>,
+    {
+        self.raw.lock_apps().await?;
+        Ok(self.down())
     }
 
     pub async fn lock_heads(

@@ -5,6 +5,7 @@
 //! this port: what a write may depend on comes in as a [`Guard`].
 
 mod adoption;
+mod app;
 mod continuation;
 mod control_plane;
 mod dependency;
@@ -38,6 +39,7 @@ use std::future::Future;
 use bronzeward_core::time::DbTime;
 
 pub use adoption::*;
+pub use app::*;
 pub use continuation::*;
 pub use control_plane::*;
 pub use dependency::*;

@@ -1,5 +1,5 @@
 //! Everything that is stored, a line for each verb of a record. Neither store compiles before it
-//! has them all.
+//! has them all. What PostgreSQL alone keeps, of apps, is listed in `app.rs`.
 
 use std::collections::BTreeSet;
 

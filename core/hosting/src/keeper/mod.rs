@@ -238,11 +238,7 @@ impl<W: HostWorld> Keeper<W> {
         let overdue = custody.time_out(&self.agent.custodies.deciding()).is_ok();
         match (custody.kind, &custody.moving) {
             (Creating, _) if custodian => self.create(custody, place).await?,
-            (Deleting, _) if custodian => {
-                let proof = self.prove_stopped(place).await?;
-                let gone = self.change(|now, with| now.gone(with, Some((host, &proof))));
-                gone.await?;
-            }
+            (Deleting, _) if custodian => self.delete(custody, place).await?,
             (Stopping, Some(moving)) if custodian => {
                 self.give_cutover_up(custody, moving, place).await?
             }
@@ -289,6 +285,19 @@ impl<W: HostWorld> Keeper<W> {
         }
         let host = self.agent.me.host;
         self.change(|now, with| now.created(with, host)).await?;
+        Ok(())
+    }
+
+    async fn delete(&self, custody: &Custody, place: Place) -> Result<(), Fault> {
+        // Settings that are unfit name no database, and must not keep the app for ever.
+        match self.settings(custody.settings).await {
+            Ok(settings) => _ = self.stop(place, Some(&settings.database)).await?,
+            Err(Fault::Unfit(_)) => {}
+            Err(fault) => return Err(fault),
+        }
+        let (host, proof) = (self.agent.me.host, self.prove_stopped(place).await?);
+        self.change(|now, with| now.gone(with, Some((host, &proof))))
+            .await?;
         Ok(())
     }
 

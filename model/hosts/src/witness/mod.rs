@@ -23,7 +23,8 @@ pub struct Witness {
     script: fn(&mut Run) -> Played,
 }
 
-/// Each script with its rules; its name is the script's.
+/// Each script with its rules; its name is the script's. One without any keeps a defect from coming
+/// back.
 macro_rules! witnesses {
     ($($script:ident: $($rule:ident => $invariant:ident),*;)+) => {
         pub const WITNESSES: &[super::Witness] = &[$(super::Witness {

@@ -1,5 +1,6 @@
 //! Witnesses of moving an app, and of stopping it.
 
+use bronzeward_apps::ports::Order;
 use bronzeward_custody::window::MIB;
 use bronzeward_words::apps::{CustodyKind, CustodyStep as Step, Cutover};
 
@@ -27,6 +28,7 @@ witnesses! {
     settings_change_in_a_cutover: SettingsHold => ByTheTable, CustodianBegins => ByTheTable;
     a_program_leaves_a_descendant: WholeTreeStopped => OneProgram;
     somebodys_tool_has_the_database_open: NoOpenFiles => OneProgram;
+    an_app_is_deleted_under_somebodys_tool: ;
     a_source_is_killed_while_it_closes: StopSeen => Proved;
 }
 
@@ -163,6 +165,13 @@ fn somebodys_tool_has_the_database_open(run: &mut Run) -> Played {
     run.serving()?;
     run.strike(HOME, Strike::Stray(50 * SECOND));
     run.moves(NEAR, Step::Confirmed)
+}
+
+fn an_app_is_deleted_under_somebodys_tool(run: &mut Run) -> Played {
+    run.serving()?;
+    run.strike(HOME, Strike::Stray(30 * SECOND));
+    run.ask(Order::Delete { app: run.app() });
+    run.step(Step::Gone)
 }
 
 fn a_source_is_killed_while_it_closes(run: &mut Run) -> Played {

@@ -64,6 +64,8 @@ fn each_witness_holds_with_every_rule() {
     for one in witness::every() {
         let end = one.play(Without::nothing(), false).end;
         assert_eq!(end, Ok(()), "bw-sim-hosts witness {} --trace", one.name);
+        let end = one.play_with(1, Without::nothing(), false).end;
+        assert_eq!(end, Ok(()), "{} hangs on milliseconds", one.name);
     }
 }
 

@@ -165,7 +165,8 @@ fn many(seeds: std::ops::Range<u64>, setting: &Setting) -> bool {
     let rate = seeds as f64 / began.elapsed().as_secs_f64();
     say!("{seeds} seeds, {steps} steps, {rate:.0} seeds/s");
     let telling = seeds >= TELLING && setting.hazard.is_none();
-    let never = telling.then(|| report.never_seen()).unwrap_or_default();
+    let mut never = report.never_seen();
+    never.retain(|_| telling);
     for what in &never {
         say!("never seen: {what:?}");
     }

@@ -131,6 +131,8 @@ fn a_dead_agents_push_lands_after_the_list(run: &mut Run) -> Played {
     run.write(true);
     run.kill(HOME);
     run.step(Step::TenureOpened)?;
+    // The target's waits between two tries double, and must not outlast the window.
+    run.pause(22)?;
     run.ready()?;
     run.fail(FAR, Verb::Read, "lanes/");
     run.approve();

@@ -107,7 +107,8 @@ struct Told<'a> {
     label: String,
     preparation: Vec<String>,
     revision: u64,
-    stopped: Option<Timestamp>,
+    /// Milliseconds since traffic was taken away. An entry's time has whole seconds only.
+    stopped: Option<u64>,
 }
 
 impl Told<'_> {
@@ -154,15 +155,15 @@ impl Told<'_> {
                 continue;
             }
             self.revision = entry.revision;
+            self.stopped = self.stopped.map(|ms| ms + entry.took_ms.unwrap_or(0));
             if entry.moving != Some(moving.id) {
                 continue;
             }
             if entry.step == CustodyStep::Stopped {
-                self.stopped = Some(entry.at.clone());
+                self.stopped = Some(0);
             }
             if let Some(line) = wording::cutover_step(entry, &from, &to) {
-                let since = self.stopped.as_ref().and_then(|at| between(at, &entry.at));
-                let since = joined(since.map(wording::seconds));
+                let since = joined(self.stopped.map(wording::seconds));
                 s.out.note(format!("{}  {since:>7}  {line}", self.label));
             }
         }

@@ -71,12 +71,13 @@ impl AppSettings {
     pub const OWN_VARIABLES: [&str; 5] = ["PORT", "BW_APP", "BW_HOST", "BW_REGION", "BW_TRIAL"];
 
     pub const VARIABLE_RULE: &str = "must be named by letters, digits and _, not beginning with a \
-        digit, and not PORT, BW_APP, BW_HOST, BW_REGION or BW_TRIAL; its text may hold no NUL";
+        digit, and not PORT, BW_APP, BW_HOST, BW_REGION or BW_TRIAL; its text may hold no NUL, \
+        and 64 KiB at most";
 
     pub fn may_set(name: &str, text: &str) -> bool {
         let spelled = name.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_');
         let begins = name.bytes().next().is_some_and(|b| !b.is_ascii_digit());
-        spelled && begins && !Self::OWN_VARIABLES.contains(&name) && !text.contains('\0')
+        spelled && begins && !Self::OWN_VARIABLES.contains(&name) && is_passable(text)
     }
 
     /// Every rule that is broken. `recipient` is the deployment's.
@@ -89,7 +90,7 @@ impl AppSettings {
         must(
             program.path.strip_prefix('/').is_some_and(is_below),
             "/program/path".into(),
-            "must be an absolute path without . and ..",
+            "must be an absolute path without . and .., of 1,024 bytes at most and 200 in a name",
         );
         must(
             Digest::from_hex(&program.sha256).is_some(),
@@ -98,12 +99,17 @@ impl AppSettings {
         );
         for (place, argument) in program.arguments.iter().enumerate() {
             let pointer = format!("/program/arguments/{place}");
-            must(!argument.contains('\0'), pointer, "may hold no NUL");
+            must(
+                is_passable(argument),
+                pointer,
+                "may hold no NUL, and 64 KiB at most",
+            );
         }
         must(
             is_below(&self.database),
             "/database".into(),
-            "must be a path below the app's folder, without . and ..",
+            "must be a path below the app's folder without . and .., of 1,024 bytes at most and \
+             200 in a name",
         );
         must(
             Self::is_request_path(&self.ready_path),
@@ -149,9 +155,15 @@ impl AppSettings {
     }
 }
 
+/// The kernel gives a program no text of 128 KiB.
+fn is_passable(text: &str) -> bool {
+    text.len() <= 64 << 10 && !text.contains('\0')
+}
+
+/// A name leaves room for the endings of SQLite's other files.
 fn is_below(path: &str) -> bool {
-    let plain = |part: &str| !matches!(part, "" | "." | "..");
-    path.split('/').all(plain) && !path.contains('\0')
+    let plain = |part: &str| !matches!(part, "" | "." | "..") && part.len() <= 200;
+    path.split('/').all(plain) && path.len() < 1024 && !path.contains('\0')
 }
 
 fn is_address(address: &str) -> bool {

@@ -155,7 +155,7 @@ pub(crate) fn place_of(region: &str) -> String {
 impl Config {
     /// Opens none of the files that it names. Relative paths are from its own folder.
     pub fn read(file: &Path) -> Result<Config, ConfigError> {
-        let unread = |_| refuse("file", "can be read as text");
+        let unread = |_| refuse("file", "can be read, and is saved as UTF-8");
         let text = std::fs::read_to_string(file).map_err(unread)?;
         let mut config: Config = serde_path_to_error::deserialize(&tree(&text)?).map_err(misfit)?;
         config.examine()?;

@@ -50,6 +50,11 @@ func (f *follower) capture(path string, into spool, after uint64) ([]packed, err
 			return nil, err
 		}
 
+		// Its program may write on into the removed file, and none of that would be stored.
+		if after > 0 && last <= after {
+			return nil, unfit("the database has been removed")
+		}
+
 		return into.between(after, max(after, last))
 	}
 

@@ -165,7 +165,12 @@ fn add(s: &Session, name: &str, region: &str, machine: Option<&str>) -> Done {
     s.out.note(format!(
         "{name} is recorded. Its agent.yaml begins with these lines:"
     ));
-    let (id, name, region) = (host.id, quoted(&host.name), quoted(&host.region));
+    // To the agent's reader of YAML, as to most, these are booleans.
+    let text = |word: &str| match word {
+        "y" | "n" | "yes" | "no" | "on" | "off" => format!("\"{word}\""),
+        _ => quoted(word),
+    };
+    let (id, name, region) = (host.id, text(&host.name), text(&host.region));
     let lines = format!("host: {id}\nname: {name}\nregion: {region}");
     s.out.done(&host.raw, lines);
     Ok(())

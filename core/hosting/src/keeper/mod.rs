@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use bronzeward_apps::ports::{ControlObjects, Fault};
 use bronzeward_apps::{Read, Unchanged, Unread};
-use bronzeward_custody::{Custody, Deciding, Seen, Step, StopProof, Unstored, keys};
+use bronzeward_custody::{Custody, Deciding, Moment, Seen, Step, StopProof, Unstored, keys};
 use bronzeward_words::apps::{AppAlert, AppSettings, CustodyKind};
 use bronzeward_words::id::{AppId, AppSettingsId};
 use bronzeward_words::rules::{Rule, Rules};
@@ -34,6 +34,7 @@ pub(crate) struct State {
 pub(crate) struct Keeper<W: HostWorld> {
     pub agent: Arc<Agent<W>>,
     pub app: AppId,
+    since: Moment,
     state: Mutex<State>,
 }
 
@@ -52,6 +53,7 @@ impl<W: HostWorld> Drop for Keeper<W> {
 impl<W: HostWorld> Keeper<W> {
     pub fn new(agent: Arc<Agent<W>>, app: AppId) -> Self {
         Self {
+            since: agent.now(),
             agent,
             app,
             state: Mutex::default(),
@@ -256,6 +258,10 @@ impl<W: HostWorld> Keeper<W> {
             (Moving, Some(moving)) if moving.to == host => {
                 self.check_as_target(custody, moving).await?;
                 return Ok(timing.poll);
+            }
+            // Its port may be why it was given up: an app that can run takes that first.
+            _ if custody.failed.is_some() && self.agent.now() < self.since + timing.rest * 3 => {
+                return Ok(timing.rest);
             }
             _ => {
                 // Its clients are told to come back, and not that nobody is there.

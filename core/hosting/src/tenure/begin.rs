@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex};
 
 use bronzeward_apps::Unchanged;
 use bronzeward_apps::ports::{Fault, Runtime};
-use bronzeward_custody::{Beginning, Begun, Custody, PROTOCOL, Plan, Stay, keys};
+use bronzeward_custody::{Beginning, Begun, Custody, Origin, PROTOCOL, Piece, Plan, Stay, keys};
 use bronzeward_words::apps::{AppAlert, AppRefusal, AppSettings, CustodyKind};
 use bronzeward_words::rules::{Rule, Rules};
 
@@ -30,12 +30,20 @@ pub(super) async fn begin<'k, W: HostWorld>(
         app: custody.app,
         stay: stay.id,
     };
-    let settings = match make_ready(keeper, custody, place).await {
+    let settings = match make_ready(keeper, custody, stay, place).await {
         Err(Fault::Unfit(say)) => return refuse(keeper, custody, &say).await.map(|()| None),
         settings => settings?,
     };
     let tag = ports.folder.tag(place).await?;
-    let from = custody.beginning(&ports.rules, stay, tag.as_ref(), ports.folder.boot());
+    let mut from = custody.beginning(&ports.rules, stay, tag.as_ref(), ports.folder.boot());
+    let has_database = ports.folder.has_database(place, &settings.database).await?;
+    if matches!(from, Beginning::Disk { .. }) && !has_database {
+        // Somebody has removed it. The program would make an empty one, and that be stored.
+        let origin = custody.origin(&ports.rules, stay);
+        if holds_a_database(keeper, &origin).await? {
+            from = Beginning::Stored(origin);
+        }
+    }
     let loses = matches!(from, Beginning::Stored(_)) && !custody.at_stake().is_empty();
     let begun = Begun {
         stay: stay.clone(),
@@ -45,7 +53,7 @@ pub(super) async fn begin<'k, W: HostWorld>(
             true => stored_position(keeper, custody).await?,
             false => None,
         },
-        replaces: loses && ports.folder.has_database(place, &settings.database).await?,
+        replaces: loses && has_database,
         from,
     };
     if !loses && tag.is_some() && !ports.rules.enforced(Rule::BeginBeforeLaunch) {
@@ -61,15 +69,13 @@ pub(super) async fn begin<'k, W: HostWorld>(
     };
     keeper.count(|figures| figures.tenures += 1);
     let last = custody.tenure.as_ref().map(|last| last.number);
+    let worth_keeping = loses && (has_database || tag.is_some());
     Ok(Some(Tenure {
         keeper,
         place,
         number: own.number,
         prefix: keys::lineage(custody.app, own.lineage),
-        aside: tag
-            .map(|tag| tag.tenure)
-            .or(last)
-            .filter(|_| begun.replaces),
+        aside: tag.map(|tag| tag.tenure).or(last).filter(|_| worth_keeping),
         stay: begun.stay,
         from: begun.from,
         settings: (custody.settings, settings),
@@ -83,8 +89,14 @@ pub(super) async fn begin<'k, W: HostWorld>(
 async fn make_ready<W: HostWorld>(
     keeper: &Keeper<W>,
     custody: &Custody,
+    stay: &Stay,
     place: Place,
 ) -> Result<Arc<AppSettings>, Fault> {
+    let (own, enrolled) = (&keeper.agent.me.region, &stay.region);
+    if own != enrolled {
+        let say = format!("its host is enrolled in region {enrolled}, and its agent is of {own}");
+        return Err(Fault::Unfit(say));
+    }
     let settings = keeper.settings(custody.settings).await?;
     // Its clients are told to come back from now on. A port that is taken fails the launch.
     let _ = keeper
@@ -99,7 +111,21 @@ async fn make_ready<W: HostWorld>(
     Ok(settings)
 }
 
-async fn refuse<W: HostWorld>(
+async fn holds_a_database<W: HostWorld>(
+    keeper: &Keeper<W>,
+    origin: &Origin,
+) -> Result<bool, Fault> {
+    Ok(match origin {
+        Origin::Nothing => false,
+        Origin::List(list) => list.position > 0,
+        Origin::Lineage { extent, .. } => {
+            let mut pieces = pieces_of(keeper, extent).await?.into_keys();
+            pieces.any(|piece| matches!(piece, Piece::Database(_)))
+        }
+    })
+}
+
+pub(super) async fn refuse<W: HostWorld>(
     keeper: &Keeper<W>,
     custody: &Custody,
     say: &str,

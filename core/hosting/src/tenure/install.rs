@@ -76,10 +76,12 @@ impl<W: HostWorld> Tenure<'_, W> {
             boot: folder.boot().to_owned(),
         };
         if let Beginning::Stored(origin) = &self.from {
+            // What the folder holds is given up only for a copy that is whole.
+            let planned = self.plan(origin).await?;
             let early = !self.ports().rules.enforced(Rule::TagLast);
             folder.set_tag(place, early.then_some(&tag)).await?;
             folder.empty(place, self.aside).await?;
-            if let Some(planned) = self.plan(origin).await? {
+            if let Some(planned) = planned {
                 self.restore(&planned).await?;
             }
         }

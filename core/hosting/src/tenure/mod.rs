@@ -131,7 +131,16 @@ pub(crate) async fn hold<W: HostWorld>(
     keeper.trouble(AppAlert::StopNotProved, None);
     keeper.trouble(AppAlert::StoredCopyIncomplete, None);
     keeper.count(|figures| (figures.stored_through, figures.stored_bytes) = (None, 0));
-    Ok(())
+    // No write of this process can follow its own tenure. Beginning again, the two would take the
+    // app from each other without end.
+    let twin =
+        |last: &bronzeward_custody::Tenure| last.host == stay.host && last.number > tenure.number;
+    match keeper.latest() {
+        Some(now) if now.tenure.as_ref().is_some_and(twin) => {
+            begin::refuse(keeper, &now, "two agents run under its host's identifier").await
+        }
+        _ => Ok(()),
+    }
 }
 
 impl<W: HostWorld> Tenure<'_, W> {

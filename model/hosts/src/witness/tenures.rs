@@ -112,12 +112,16 @@ fn a_power_cut_takes_a_stored_write(run: &mut Run) -> Played {
 
 fn an_agent_dies_while_it_installs(run: &mut Run) -> Played {
     run.serving()?;
-    run.fail(NEAR, Verb::Read, ".ltx");
-    run.moves(NEAR, Step::TenureBegun)?;
-    run.pause(1)?;
-    run.kill(NEAR);
-    run.free();
-    run.step(Step::Confirmed)
+    run.rows(2)?;
+    run.strike(HOME, Strike::Restart(SECOND, 2));
+    run.step(Step::TenureBegun)?;
+    let begun = run.custody().revision;
+    run.reach("a tag of the new tenure", |world| {
+        let mut tags = world.hosts[HOME].stays.values().flat_map(|stay| &stay.tag);
+        tags.any(|tag| tag.tenure == begun)
+    })?;
+    run.kill(HOME);
+    run.rests()
 }
 
 fn a_program_never_starts(run: &mut Run) -> Played {

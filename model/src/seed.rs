@@ -95,6 +95,8 @@ pub struct Outcome {
     pub struck: BTreeMap<Fault, u64>,
     pub seen: Seen,
     pub trace: String,
+    /// Nothing holds the world any longer: a sweep that kept each would need tens of gigabytes.
+    pub freed: bool,
 }
 
 thread_local! {
@@ -142,6 +144,7 @@ pub fn run(genesis: &Genesis, seed: u64, setting: &Setting) -> Outcome {
     let sim = Sim::new(seed, setting.rules, setting.traced);
     let ended = in_a_world(|| phases(genesis, seed, &sim, setting));
     let (end, steps) = ended.unwrap_or_else(|panic| (End::Error(panic), 0));
+    sim.let_go();
     let state = sim.state();
     Outcome {
         seed,
@@ -151,6 +154,7 @@ pub fn run(genesis: &Genesis, seed: u64, setting: &Setting) -> Outcome {
         struck: state.faults.struck.clone(),
         seen: state.outside.seen.clone(),
         trace: state.trace.text().to_owned(),
+        freed: Arc::strong_count(&sim) == 1,
     }
 }
 

@@ -70,6 +70,16 @@ impl Sim {
         // A panic under it ends the run; what a drop still reads then decides nothing.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
+
+    /// The world holds its servers and what is on its way, and they hold the world. Each is dropped
+    /// outside the lock, which dropping may take.
+    pub fn let_go(&self) {
+        let servers = std::mem::take(&mut self.state().house.up);
+        let spawned = std::mem::take(&mut self.state().sched.spawned);
+        drop((servers, spawned));
+        let timers = std::mem::take(&mut self.state().sched);
+        drop(timers);
+    }
 }
 
 impl State {

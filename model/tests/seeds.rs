@@ -21,7 +21,7 @@ const SEEDS: u64 = 300;
 
 // covers: MOD-1 (the simulator runs the production workflows, and a seed repeats a run exactly)
 #[test]
-fn a_seed_makes_the_same_bytes_twice() {
+fn a_seed_makes_the_same_bytes_twice_and_leaves_no_world_behind() {
     let setting = Setting {
         traced: true,
         ..Setting::default()
@@ -31,6 +31,7 @@ fn a_seed_makes_the_same_bytes_twice() {
         assert!(one.trace.lines().count() > 500, "seed {seed} did nothing");
         assert!(one.trace == two.trace, "seed {seed} differs from itself");
         assert_eq!(one.end, two.end);
+        assert!(one.freed, "seed {seed} is still held");
     }
     let other = run(&GENESIS, 2, &setting).trace;
     assert!(other != run(&GENESIS, 3, &setting).trace);

@@ -181,7 +181,8 @@ def test_the_image_migrates_serves_and_publishes_in_the_charts_pod(
     pod = pod_on(peers, work, dist, bundle)
     user = json.loads((bundle / "config.json").read_text())["process"]["user"]["uid"]
     assert user == pod.spec["securityContext"]["runAsUser"] == 65532
-    assert {one.name for one in pod.root.glob("**/*bin/*")} == {"bronzeward", "bronzectl"}
+    programs = {one.name for one in pod.root.glob("**/*bin/*")}
+    assert programs == {"bronzeward", "bronzeward-agent", "bronzectl"}
     assert VERSION in succeeds([*confined(pod.root, user), "bronzectl", "--version"])
     with pod.started():
         for probe in pod.probes():

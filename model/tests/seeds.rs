@@ -55,6 +55,16 @@ fn the_figures_of_a_clean_baseline_are_recorded() {
     }
 }
 
+// covers: OBS-SIM-1 (each rule of observed state is shown, a real server is killed at each commit, and 30,000 clean worlds are recorded)
+#[test]
+fn the_figures_of_a_clean_sweep_about_observed_state_are_recorded() {
+    let sweep = include_str!("../last-sweep-observed.txt");
+    let begins =
+        format!("./dev sim --hazard observed --seeds {BASELINE} --record\n{BASELINE} seeds, ");
+    assert!(sweep.starts_with(&begins));
+    assert!(sweep.contains("sometimes: a decision closed after its run"));
+}
+
 // covers-part: MOD-4 (the 300 seeds)
 // covers-part: OBS-SIM-1 (those of them about observed state are clean, and have runs)
 #[test]

@@ -130,7 +130,11 @@ impl<W: World> Observed<W> {
         let prepared = self.prepare(caller, submission).await?;
         let transactions = self.transactions().await;
         let admitted = transactions.admit(caller, submission, &prepared).await;
-        self.notifier.wake(Wake::Observed);
+        // One that was refused may have been stored all the same, or wait for room.
+        let ended = |(receipt, _): &(Receipt, _)| receipt.normalization != Normalization::Pending;
+        if !admitted.as_ref().is_ok_and(ended) {
+            self.notifier.wake(Wake::Observed);
+        }
         admitted
     }
 

@@ -34,6 +34,7 @@ struct Stored {
     key: String,
     version_id: String,
     is_latest: bool,
+    size: u64,
 }
 
 #[derive(FromXml)]
@@ -128,14 +129,15 @@ impl Bucket {
     ) -> Result<Page<Versioned>, Failure> {
         let (listed, next) = self.history(prefix, None, after).await?;
         let stored = listed.versions.into_iter();
-        let stored = stored.map(|one| (one.key, one.version_id, one.is_latest, false));
+        let stored = stored.map(|one| (one.key, one.version_id, one.is_latest, Some(one.size)));
         let markers = listed.markers.into_iter();
-        let markers = markers.map(|one| (one.key, one.version_id, one.is_latest, true));
-        let versioned = |(key, id, latest, marker)| Versioned {
+        let markers = markers.map(|one| (one.key, one.version_id, one.is_latest, None));
+        let versioned = |(key, id, latest, size): (_, _, _, Option<u64>)| Versioned {
             key,
             version: Version(id),
             latest,
-            marker,
+            marker: size.is_none(),
+            bytes: size.unwrap_or(0),
         };
         let mut items: Vec<_> = stored.chain(markers).map(versioned).collect();
         items.sort_by(|a, b| (&a.key, !a.latest).cmp(&(&b.key, !b.latest)));

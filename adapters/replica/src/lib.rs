@@ -113,6 +113,26 @@ impl Replicas for Replicator {
         Ok(self.ask(place, request).await?.files())
     }
 
+    async fn resume(
+        &self,
+        place: Place,
+        database: &str,
+        position: u64,
+        mark: Option<&str>,
+    ) -> Result<(), Fault> {
+        let request = Request::Resume {
+            database: self.database(place, database)?,
+            spool: self.spool(place),
+            after: position,
+            mark: mark.map(str::to_owned),
+        };
+        self.ask(place, request).await.map(drop)
+    }
+
+    async fn mark(&self, place: Place) -> Result<String, Fault> {
+        Ok(self.ask(place, Request::Mark).await?.mark)
+    }
+
     async fn full(&self, place: Place, database: &str) -> Result<Packed, Fault> {
         let request = Request::Full {
             database: self.database(place, database)?,

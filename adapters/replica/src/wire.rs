@@ -16,6 +16,13 @@ pub(crate) enum Request {
         spool: PathBuf,
         after: u64,
     },
+    Resume {
+        database: PathBuf,
+        spool: PathBuf,
+        after: u64,
+        mark: Option<String>,
+    },
+    Mark,
     Full {
         database: PathBuf,
         spool: PathBuf,
@@ -52,6 +59,7 @@ pub(crate) struct Answer {
     pub(crate) id: u64,
     files: Vec<File>,
     alarms: Vec<Row>,
+    pub(crate) mark: String,
     unfit: Option<String>,
     away: Option<String>,
 }

@@ -25,12 +25,15 @@ type request struct {
 	NowMs          int64  `json:"now_ms"`
 	VerifyFiles    bool   `json:"verify_files"`
 	VerifyDatabase bool   `json:"verify_database"`
+
+	Mark *string `json:"mark"`
 }
 
 type answer struct {
 	ID     uint64   `json:"id"`
 	Files  []packed `json:"files,omitempty"`
 	Alarms []alarm  `json:"alarms,omitempty"`
+	Mark   string   `json:"mark,omitempty"`
 	Unfit  string   `json:"unfit,omitempty"`
 	Away   string   `json:"away,omitempty"`
 }
@@ -85,6 +88,10 @@ func serve(stay *follower, asked request) answer {
 	case "check":
 	case "capture":
 		said.Files, err = stay.capture(asked.Database, spool(asked.Spool), asked.After)
+	case "resume":
+		err = stay.resume(asked.Database, spool(asked.Spool), asked.After, asked.Mark)
+	case "mark":
+		said.Mark = stay.mark()
 	case "full":
 		said.Files, err = stay.full(asked.Database, spool(asked.Spool))
 	case "merge":

@@ -4,7 +4,7 @@ use bronzeward_words::rules::{Rule, Rules};
 use serde::{Deserialize, Serialize};
 
 use crate::keys::{self, Extent};
-use crate::{Custody, PackingList, Stay};
+use crate::{Custody, PackingList, Stay, StoredCopy};
 
 /// Which tenure last had a stay's folder whole, and in which boot of the machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,6 +58,22 @@ impl Custody {
             }
             _ => Beginning::Stored(self.origin(rules, stay)),
         }
+    }
+
+    /// The stored copy, if this start may add its changes to it instead of storing everything anew.
+    pub fn to_continue(
+        &self,
+        rules: &impl Rules,
+        stay: &Stay,
+        from: &Beginning,
+    ) -> Option<&StoredCopy> {
+        let data = self.data.as_ref()?;
+        let ahead = matches!(from, Beginning::Disk { .. }) && !self.at_stake().is_empty();
+        let quiet = match data.position {
+            Some(_) => data.continuable.is_some() && !ahead,
+            None => !rules.enforced(Rule::ContinueOnlyClosed),
+        };
+        (quiet && data.region == stay.region).then_some(data)
     }
 
     pub fn origin(&self, rules: &impl Rules, stay: &Stay) -> Origin {

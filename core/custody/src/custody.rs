@@ -71,10 +71,22 @@ pub struct Stay {
 pub struct StoredCopy {
     pub lineage: LineageId,
     pub region: Region,
-    /// The one that wrote it.
+    /// The last one that wrote it.
     pub tenure: u64,
     /// Of its last change, once that tenure is closed.
     pub position: Option<u64>,
+    /// That tenure was closed, and nothing that it sent can still land.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub continuable: Option<Marks>,
+}
+
+/// By which the next tenure knows that what it finds is what the lineage holds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Marks {
+    /// The digest of the newest archive.
+    pub folder: String,
+    /// The replicator's own, of the files on the disk that the tenure left.
+    pub database: String,
 }
 
 impl StoredCopy {

@@ -20,10 +20,11 @@ pub use alerts::Standing;
 pub use beginning::{Beginning, Origin, Tag};
 pub use card::{Card, PROTOCOL, Protocol, Trouble};
 pub use custody::{
-    Carried, Chore, Custody, Entry, Epoch, Failed, Loss, Owed, Stay, StoredCopy, Tenure, Unreadable,
+    Carried, Chore, Custody, Entry, Epoch, Failed, Loss, Marks, Owed, Stay, StoredCopy, Tenure,
+    Unreadable,
 };
 pub use keys::{Extent, Region, Version};
-pub use lineage::{Incomplete, Level, Piece, Plan, Span};
+pub use lineage::{Incomplete, Level, Piece, Plan, Span, is_long};
 pub use moment::Moment;
 pub use moving::{
     Approval, Checks, Finding, Lane, LastMove, Listed, Move, PackingList, Ready, SourceReport,

@@ -5,6 +5,8 @@ use std::fmt;
 
 use bronzeward_words::rules::{Rule, Rules};
 
+use crate::window::MIB;
+
 /// 0 for changes as they were taken, 1 to 3 for merged ones, 9 for every page.
 pub type Level = u8;
 
@@ -27,6 +29,16 @@ impl Span {
         let later_full = other.level == Span::FULL && other.max > self.max;
         covered && (other.level > self.level || later_full)
     }
+}
+
+/// Whether a start would be much quicker from a new full file than from these, of so many bytes.
+pub fn is_long(files: &[(Span, u64)]) -> bool {
+    const FILES_MOST: usize = 100;
+    const SMALL: u64 = 16 * MIB;
+    let root = files.iter().filter(|(span, _)| span.min == 1);
+    let root = root.map(|(_, bytes)| *bytes).max().unwrap_or(0);
+    let all: u64 = files.iter().map(|(_, bytes)| bytes).sum();
+    files.len() > FILES_MOST || all - root > (root / 2).max(SMALL)
 }
 
 /// One object of a lineage, or of a lane.

@@ -6,7 +6,7 @@ use bronzeward_words::id::{HostId, PrincipalId};
 use bronzeward_words::rules::{Rule, Rules};
 use serde::{Deserialize, Serialize};
 
-use crate::Moment;
+use crate::{Marks, Moment};
 
 /// What a machine shows of an app's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,12 +77,13 @@ impl Seen {
 /// // covers: MOV-CUS-3 (giving an app away without a proof does not compile)
 /// # use bronzeward_custody::{Seen, StopProof, Unstored};
 /// fn proof(seen: Seen, left: Unstored) -> Option<StopProof> {
-///     Some(StopProof { position: Some(7) })
+///     Some(StopProof { position: Some(7), continuable: None })
 /// }
 /// ```
 #[derive(Debug)]
 pub struct StopProof {
     position: Option<u64>,
+    continuable: Option<Marks>,
 }
 
 impl StopProof {
@@ -95,9 +96,26 @@ impl StopProof {
     ) -> Result<StopProof, NotProved> {
         seen.shows_it_stopped(rules)?;
         match rules.holds(Rule::StoredBeforeClosed, unstored == Unstored::default()) {
-            true => Ok(StopProof { position }),
+            true => Ok(StopProof {
+                position,
+                continuable: None,
+            }),
             false => Err(NotProved::Unstored),
         }
+    }
+
+    /// The lineage may be continued, unless some requests that change it are `unanswered`. That a
+    /// repetition was answered says nothing of the first try.
+    pub fn leaving(self, rules: &impl Rules, marks: Marks, unanswered: u64) -> StopProof {
+        let heard = rules.holds(Rule::EveryAnswerHeard, unanswered == 0);
+        StopProof {
+            continuable: heard.then_some(marks),
+            ..self
+        }
+    }
+
+    pub(crate) fn continuable(&self) -> Option<Marks> {
+        self.continuable.clone()
     }
 
     pub fn position(&self) -> Option<u64> {

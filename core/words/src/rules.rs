@@ -886,6 +886,12 @@ rules! {
     ProgramEndsWithAgent: Decision;
     /// Without it a broken program is launched without end, and nobody is told.
     LaunchesCounted: Decision;
+    /// Without it a tenure writes on in the lineage of one whose last request may be on its way.
+    ContinueOnlyClosed: Decision;
+    /// Without it a file that was given up for lost lands on what the next tenure has stored.
+    EveryAnswerHeard: Decision, masked by SameBytes;
+    /// Without it a continued lineage is numbered from 1 again, and a start passes over its changes.
+    PositionFile: Decision;
 
     // ---- restoring ----
 

@@ -14,6 +14,7 @@ pub struct Stored {
     pub number: u64,
     /// `None` for a deletion marker.
     pub content: Option<Content>,
+    pub bytes: u64,
     /// For the judges: the actor that sent it, and whether it landed within the horizon.
     pub by: usize,
     pub timely: bool,
@@ -112,6 +113,7 @@ impl Bucket {
                 version: stored.version(),
                 latest: place == 0,
                 marker: stored.content.is_none(),
+                bytes: stored.bytes,
             })
         });
         page(all, most, |last| format!("{} {}", last.version.0, last.key))

@@ -55,8 +55,34 @@ pub struct StayFolder {
     pub files: Writes,
     /// It holds damaged pages, or what is another app's.
     pub spoiled: bool,
-    /// What the database held at each file that the replicator has made.
-    pub captured: Vec<Writes>,
+    pub captured: Captured,
+}
+
+/// The files that the replicator has made.
+#[derive(Default)]
+pub struct Captured {
+    /// The number before the first of them.
+    pub after: u64,
+    /// What the database is taken to have held at that number.
+    pub known: Option<Writes>,
+    /// What it held at each.
+    pub files: Vec<Writes>,
+}
+
+impl Captured {
+    pub fn last(&self) -> Option<Writes> {
+        self.files.last().copied().or(self.known)
+    }
+
+    pub fn position(&self) -> u64 {
+        self.after + self.files.len() as u64
+    }
+
+    pub fn added_by(&self, number: u64) -> Writes {
+        let place = (number - self.after - 1) as usize;
+        let before = place.checked_sub(1).map(|before| self.files[before]);
+        self.files[place] - before.or(self.known).unwrap_or_default()
+    }
 }
 
 impl StayFolder {

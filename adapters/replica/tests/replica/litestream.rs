@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use bronzeward_custody::{Piece, Plan, Span};
 use bronzeward_harness::{Without, tool};
+use bronzeward_hosting::ports::Replicas;
 use serde_json::json;
 use tokio::process::Command;
 
-use crate::stay::{ALL, App, Stay};
+use crate::stay::{ALL, App, DATABASE, Stay};
 
 /// The program with a database and a folder of files, both below `home`.
 struct Litestream {
@@ -69,7 +70,12 @@ async fn litestream_restores_our_files_and_we_restore_its() {
         }
     }
     stored.push(stay.merge(1, &stay.files[2..5]).await);
-    stored.push(stay.files[5].clone());
+    // With the file that a tenure begins with where it continues a lineage.
+    let resumed = stay.replicas.resume(stay.place, DATABASE, 6, None);
+    resumed.await.unwrap();
+    app.write(5).await;
+    stay.capture().await;
+    stored.extend_from_slice(&stay.files[5..]);
     let theirs = Litestream { home: stay.path() };
     for file in stored {
         fs::create_dir_all(theirs.level(file.span.level)).unwrap();

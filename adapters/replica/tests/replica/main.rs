@@ -3,6 +3,7 @@
 mod alarms;
 mod capturing;
 mod litestream;
+mod resuming;
 mod stay;
 mod unpacking;
 mod workers;

@@ -57,6 +57,7 @@ pub struct Versioned {
     pub latest: bool,
     /// A deletion marker.
     pub marker: bool,
+    pub bytes: u64,
 }
 
 /// The path of a file on this host, too large to be held in memory.

@@ -18,6 +18,7 @@ const STARTED_IN: [CustodyKind; 6] = [Serving, Moving, Reopening, Arriving, Retu
 #[derive(Clone, Debug)]
 pub struct Begun {
     pub stay: Stay,
+    /// A new one, or the one that [`Custody::to_continue`] names.
     pub lineage: LineageId,
     pub agent: String,
     pub from: Beginning,
@@ -126,7 +127,8 @@ impl Custody {
         must(open, AppRefusal::Tenure)
     }
 
-    /// Its first files are stored: the lineage becomes the stored copy.
+    /// Its first files are stored: the lineage becomes the stored copy. One that is continued is
+    /// that already, and gets no request before this.
     pub fn open<R: Rules>(&self, with: &Deciding<'_, R>, number: u64) -> Step {
         let own = self.own_tenure(number)?;
         must(own.state == TenureState::Begun, AppRefusal::Done)?;
@@ -151,7 +153,13 @@ impl Custody {
             region: stay.region.clone(),
             tenure: number,
             position: None,
+            continuable: None,
         });
+        // Where the target continues the source's lineage, that no longer ends at the handover.
+        let handed = (custody.moving.as_mut()).and_then(|moving| moving.source_data.as_mut());
+        if let Some(handed) = handed.filter(|handed| handed.lineage == own.lineage) {
+            (handed.position, handed.continuable) = (None, None);
+        }
         custody.park(with, |other| {
             !other.is_lane() && *other != extent && Some(other) != source.as_ref()
         });
@@ -184,7 +192,7 @@ impl Custody {
         (last.state, last.position) = (TenureState::Closed, proof.position());
         last.unsaved.clear();
         if let Some(data) = self.data.as_mut().filter(|data| data.tenure == last.number) {
-            data.position = proof.position();
+            (data.position, data.continuable) = (proof.position(), proof.continuable());
         }
     }
 

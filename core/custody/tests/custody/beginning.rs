@@ -1,6 +1,6 @@
 //! Where a start begins, and which losses it names.
 
-use bronzeward_custody::{Beginning, Custody, Tag};
+use bronzeward_custody::{Beginning, Custody, Marks, Origin, Stay, StopProof, Tag};
 use bronzeward_without::Without;
 
 use crate::stage::*;
@@ -73,4 +73,51 @@ fn what_a_lost_target_wrote_is_named_once() {
     assert_eq!(back.data, arriving().data);
     // The source goes on without the target's lineage, so no position of that is kept.
     assert!(back.losses.iter().all(|loss| loss.position.is_none()));
+}
+
+fn leaving(unanswered: u64) -> StopProof {
+    proof(Some(7)).leaving(&Without::nothing(), Marks::default(), unanswered)
+}
+
+fn continues(custody: &Custody, stay: &Stay, from: &Beginning) -> bool {
+    (custody.to_continue(&Without::nothing(), stay, from)).is_some()
+}
+
+const STORED: Beginning = Beginning::Stored(Origin::Nothing);
+
+#[test]
+fn only_a_lineage_of_the_own_region_whose_tenure_closed_with_every_answer_is_continued() {
+    let first = tenure(&serving());
+    let closed = |unanswered| taken(serving().close(&with(5), first, &leaving(unanswered)));
+    let disk = Beginning::Disk { kept: first };
+    assert!(continues(&closed(0), &dub(), &disk) && continues(&closed(0), &dub(), &STORED));
+    assert!(!continues(&closed(0), &lon(), &STORED));
+    assert!(!continues(&closed(1), &dub(), &disk));
+    assert!(!continues(&serving(), &dub(), &disk));
+
+    // Until it opens, a tenure has sent nothing, but its program may have written to the disk.
+    let begun = killed_before_its_tag(&closed(0), first, 'f');
+    assert!(continues(&begun, &dub(), &STORED) && !continues(&begun, &dub(), &disk));
+    let open = taken(begun.open(&with(6), tenure(&begun)));
+    assert!(!continues(&open, &dub(), &STORED));
+    assert_eq!(open.chores, []);
+}
+
+#[test]
+fn a_source_takes_back_a_lineage_that_its_lost_target_continued_as_far_as_it_reaches() {
+    let of = (the_move(), tenure(&stopping()));
+    let arriving = taken(stopping().hand_over(&with(21), of, &leaving(0), None));
+    let target = Stay {
+        region: dub().region,
+        ..lon()
+    };
+    let mut near = arriving.clone();
+    near.stays = vec![dub(), target.clone()];
+    let on_trial = started(&near, &afresh(target.clone(), 'f'), 22);
+    assert!(!on_trial.is_as_handed_over());
+    let back = taken(on_trial.lose_host(&with(40), &off(target)));
+    let (before, after) = (arriving.data.unwrap(), back.data.clone().unwrap());
+    assert_eq!((after.lineage, after.position), (before.lineage, None));
+    assert!(!continues(&back, &dub(), &STORED));
+    assert_eq!(lost(&back), [(tenure(&on_trial), None)]);
 }

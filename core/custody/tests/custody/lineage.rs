@@ -1,6 +1,6 @@
 //! What a start unpacks, beside a search through every chain of files.
 
-use bronzeward_custody::{Piece, Plan, Span};
+use bronzeward_custody::{Piece, Plan, Span, is_long};
 use bronzeward_without::Without;
 use bronzeward_words::rules::Rule;
 use proptest::prelude::*;
@@ -100,4 +100,17 @@ fn a_file_is_superfluous_only_within_a_merged_or_a_later_full_one() {
     assert!(!span(0, 1, 1).is_within(span(1, 2, 31)));
     assert!(!span(1, 32, 61).is_within(span(9, 1, 40)));
     assert!(!span(9, 1, 40).is_within(span(9, 1, 40)));
+}
+
+#[test]
+fn a_lineage_is_long_by_its_many_files_or_by_changes_beyond_half_its_database() {
+    let of = |root_mib: u64, files: u64, each: u64| {
+        let changes = (2..2 + files).map(|number| (span(0, number, number), each));
+        is_long(&Vec::from_iter(
+            changes.chain([(span(0, 1, 1), root_mib << 20)]),
+        ))
+    };
+    assert!(!of(1, 99, 1) && of(1, 100, 1));
+    assert!(!of(1, 16, 1 << 20) && of(1, 17, 1 << 20));
+    assert!(!of(100, 50, 1 << 20) && of(100, 51, 1 << 20));
 }

@@ -37,8 +37,8 @@ pub struct Alarm {
 
 pub trait Replicas: Send + Sync + 'static {
     /// The files of level 0 beyond `after`, in order, which reach to the last commit before this
-    /// call. The first since the spool was emptied is number 1 and has every page. Asked again with
-    /// the same `after`, it gives the same files again, and maybe more.
+    /// call. Unless it was resumed, the first since the spool was emptied is number 1 and has every
+    /// page. Asked again with the same `after`, it gives the same files again, and maybe more.
     ///
     /// There are none while the database is missing or empty. One that is no SQLite file, or not
     /// in WAL mode, is `Unfit` and is left as it is.
@@ -48,6 +48,20 @@ pub trait Replicas: Send + Sync + 'static {
         database: &str,
         after: u64,
     ) -> impl Future<Output = Result<Vec<Packed>, Fault>> + Send;
+
+    /// Makes the file after `position` the first of a spool that was emptied; `capture` gives it. It
+    /// has no page if the database is as [`Self::unpack`] made it, for which there is no `mark`, or
+    /// as it was at that one; else it has every page.
+    fn resume(
+        &self,
+        place: Place,
+        database: &str,
+        position: u64,
+        mark: Option<&str>,
+    ) -> impl Future<Output = Result<(), Fault>> + Send;
+
+    /// Of the database as the last file has it. It tells nothing of what is in there.
+    fn mark(&self, place: Place) -> impl Future<Output = Result<String, Fault>> + Send;
 
     /// Every page as of some file that `capture` has given or will give.
     fn full(

@@ -8,6 +8,7 @@ use bronzeward_custody::{Beginning, Begun, Custody, Origin, PROTOCOL, Piece, Pla
 use bronzeward_words::apps::{AppAlert, AppRefusal, AppSettings, CustodyKind};
 use bronzeward_words::rules::{Rule, Rules};
 
+use super::continuing::inherit;
 use super::install::pieces_of;
 use super::{State, Tenure, Trial};
 use crate::keeper::Keeper;
@@ -45,9 +46,10 @@ pub(super) async fn begin<'k, W: HostWorld>(
         }
     }
     let loses = matches!(from, Beginning::Stored(_)) && !custody.at_stake().is_empty();
+    let inherited = inherit(keeper, custody, stay, &from).await;
     let begun = Begun {
         stay: stay.clone(),
-        lineage: ports.runtime.mint(),
+        lineage: (inherited.as_ref()).map_or_else(|| ports.runtime.mint(), |of| of.lineage),
         agent: format!("{:032x}", ports.runtime.bits()),
         stored_position: match loses {
             true => stored_position(keeper, custody).await?,
@@ -78,6 +80,7 @@ pub(super) async fn begin<'k, W: HostWorld>(
         aside: tag.map(|tag| tag.tenure).or(last).filter(|_| worth_keeping),
         stay: begun.stay,
         from: begun.from,
+        inherited,
         settings: (custody.settings, settings),
         state: Mutex::new(State {
             trial: trial_of(custody),

@@ -22,7 +22,6 @@ impl<W: HostWorld> Tenure<'_, W> {
         if let Ended::Failed { tries, say } = ended {
             tracing::error!(app = %self.place.app, tenure = self.number, tries, "{say}");
         }
-        self.keeper.halt(self.place).await;
         while !self.keeper.agent.is_lost() {
             match self.close_further(ended).await {
                 Ok(Closing::Over) => return,
@@ -90,15 +89,18 @@ impl<W: HostWorld> Tenure<'_, W> {
                 self.flush().await?;
                 self.state().flushed = true;
             }
-            let state = self.state();
-            let unstored = Unstored {
-                changes: state.changes.len(),
-                folder: state.unsent_archive.is_some() || !state.flushed,
+            let proof = {
+                let state = self.state();
+                let unstored = Unstored {
+                    changes: state.changes.len(),
+                    folder: state.unsent_archive.is_some() || !state.flushed,
+                };
+                StopProof::take(&rules, seen, unstored, Some(state.position))
             };
-            let proof = StopProof::take(&rules, seen, unstored, Some(state.position));
-            proof.map_err(|not| Fault::Away(not.to_string()))
+            let proof = proof.map_err(|not| Fault::Away(not.to_string()))?;
+            Ok(self.leave(proof).await)
         };
-        let proved = proved.await;
+        let proved: Result<_, Fault> = proved.await;
         let say = proved.as_ref().err().map(Fault::to_string);
         self.keeper.trouble(AppAlert::StopNotProved, say);
         proved

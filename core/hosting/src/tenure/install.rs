@@ -7,7 +7,7 @@ use bronzeward_custody::{Beginning, Extent, Origin, Piece, Plan, Tag, Version};
 use bronzeward_words::apps::AppAlert;
 use bronzeward_words::rules::{Rule, Rules};
 
-use super::{Tenure, Unsent};
+use super::{Stored, Tenure, Unsent};
 use crate::keeper::Keeper;
 use crate::ports::{AppFolder, Archive, HostWorld, Replicas, Unless, Verify};
 use crate::race::side_by_side;
@@ -23,7 +23,7 @@ struct Planned {
 pub(super) async fn pieces_of<W: HostWorld>(
     keeper: &Keeper<W>,
     extent: &Extent,
-) -> Result<BTreeMap<Piece, Version>, Fault> {
+) -> Result<BTreeMap<Piece, Stored>, Fault> {
     if extent.region != keeper.agent.me.region {
         let say = format!("its stored copy lies in region {}", extent.region);
         return Err(Fault::Unfit(say));
@@ -35,7 +35,8 @@ pub(super) async fn pieces_of<W: HostWorld>(
         .filter(|object| object.latest && !object.marker);
     let pieces = current.filter_map(|object| {
         let piece = Piece::parse(object.key.strip_prefix(&extent.prefix)?)?;
-        Some((piece, object.version))
+        let (version, bytes) = (object.version, object.bytes);
+        Some((piece, Stored { version, bytes }))
     });
     Ok(pieces.collect())
 }
@@ -58,7 +59,11 @@ impl<W: HostWorld> Tenure<'_, W> {
         }
         self.keeper.trouble(AppAlert::StoredCopyIncomplete, None);
         loop {
-            match self.make_first_files().await {
+            let made = match &self.inherited {
+                Some(inherited) => self.take_up(inherited).await,
+                None => self.make_first_files().await,
+            };
+            match made {
                 Ok(()) => break,
                 Err(Fault::Unfit(say)) if !self.retreats() => return Err(say),
                 Err(fault) => self.keeper.warn(&fault),
@@ -89,11 +94,12 @@ impl<W: HostWorld> Tenure<'_, W> {
     }
 
     async fn plan(&self, origin: &Origin) -> Result<Option<Planned>, Fault> {
-        let (prefix, versions, closed_at) = match origin {
+        let (prefix, versions, closed_at): (_, BTreeMap<_, _>, _) = match origin {
             Origin::Nothing => return Ok(None),
             Origin::Lineage { extent, closed_at } => {
-                let versions = pieces_of(self.keeper, extent).await?;
-                (&extent.prefix, versions, *closed_at)
+                let pieces = pieces_of(self.keeper, extent).await?.into_iter();
+                let versions = pieces.map(|(piece, stored)| (piece, stored.version));
+                (&extent.prefix, versions.collect(), *closed_at)
             }
             Origin::List(list) => {
                 let objects = list.objects.iter();

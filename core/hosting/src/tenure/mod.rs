@@ -5,6 +5,7 @@
 mod attend;
 mod begin;
 mod close;
+mod continuing;
 mod install;
 mod source;
 mod store;
@@ -22,6 +23,7 @@ use crate::Ports;
 use crate::keeper::Keeper;
 use crate::ports::{Archive, HostWorld, Packed, Place, Replicas};
 use crate::race::first_of;
+use continuing::{Inherited, Requests};
 
 /// Why the program is to run no longer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,6 +93,7 @@ struct State {
     /// Stored, and kept on the disk to be merged; by level.
     mergeable: [Vec<Packed>; 3],
     lane: Pushed,
+    requests: Requests,
 }
 
 /// What this tenure has put into a lane.
@@ -110,6 +113,8 @@ struct Tenure<'k, W: HostWorld> {
     /// Its lineage's.
     prefix: String,
     from: Beginning,
+    /// `None` where its lineage is new.
+    inherited: Option<Inherited>,
     /// The tenure under whose number the folder is kept aside, if it is replaced.
     aside: Option<u64>,
     settings: (AppSettingsId, Arc<AppSettings>),
@@ -125,7 +130,7 @@ pub(crate) async fn hold<W: HostWorld>(
     let Some(tenure) = begin::begin(keeper, custody, stay).await? else {
         return Ok(());
     };
-    let ended = first_of([Box::pin(tenure.watch()), Box::pin(tenure.live())]).await;
+    let ended = tenure.live().await;
     tenure.close(&ended).await;
     keeper.ports().replicas.release(tenure.place).await;
     keeper.trouble(AppAlert::StopNotProved, None);
@@ -173,26 +178,44 @@ impl<W: HostWorld> Tenure<'_, W> {
         trial.is_some_and(|trial| trial.kind == CustodyKind::Retreating)
     }
 
+    /// When it returns, the program has been told to end.
     async fn live(&self) -> Ended {
-        // Nothing is launched in a retreat: the tenure is there to be closed.
-        if self.retreats() && self.has_nothing_to_give() {
-            return Ended::Changed;
+        let watched = async { Err(self.watch().await) };
+        if let Err(ended) = first_of([Box::pin(watched), Box::pin(self.get_ready())]).await {
+            self.keeper.halt(self.place).await;
+            return ended;
         }
-        if let Err(say) = self.install().await {
-            return Ended::Failed { tries: 1, say };
-        }
-        if self.retreats() {
-            return Ended::Changed;
-        }
+        let running = async {
+            let ended = first_of([
+                Box::pin(self.watch()),
+                Box::pin(self.attend()),
+                Box::pin(self.prepare_moves()),
+                Box::pin(self.fill_lanes()),
+                Box::pin(self.ring_alarms()),
+            ]);
+            let ended = ended.await;
+            self.wind_down().await;
+            ended
+        };
         first_of([
-            Box::pin(self.attend()),
+            Box::pin(running),
             Box::pin(self.follow()),
             Box::pin(self.tidy()),
-            Box::pin(self.prepare_moves()),
-            Box::pin(self.fill_lanes()),
-            Box::pin(self.ring_alarms()),
         ])
         .await
+    }
+
+    async fn get_ready(&self) -> Result<(), Ended> {
+        // Nothing is launched in a retreat: the tenure is there to be closed.
+        if self.retreats() && self.has_nothing_to_give() {
+            return Err(Ended::Changed);
+        }
+        let installed = self.install().await;
+        installed.map_err(|say| Ended::Failed { tries: 1, say })?;
+        match self.retreats() {
+            true => Err(Ended::Changed),
+            false => Ok(()),
+        }
     }
 
     /// No program has run in it, and the source's stored copy is all there is.

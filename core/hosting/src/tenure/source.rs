@@ -206,7 +206,8 @@ impl<W: HostWorld> Tenure<'_, W> {
         let behind = match lane.round.as_ref().filter(|_| lane.into == wanted) {
             _ if moving.lane.is_none() => Ok(()),
             Some(Err(fault)) => Err(fault.to_string()),
-            round => must(round.is_some() && behind_bytes <= BEHIND_MOST, &lacks),
+            None if behind_bytes <= BEHIND_MOST => Err("the first copy is under way".to_owned()),
+            _ => must(behind_bytes <= BEHIND_MOST, &lacks),
         };
         let folder = sizes.as_ref().map(|_| ()).map_err(Fault::to_string);
         let checks = [

@@ -20,7 +20,7 @@ impl From<&Packed> for Unsent {
 }
 
 impl State {
-    fn note_stored(&mut self, piece: Piece, stored: Stored) {
+    pub(super) fn note_stored(&mut self, piece: Piece, stored: Stored) {
         if self.stored.keys().any(|other| piece.is_replaced_by(*other)) {
             return self.superfluous.push((piece, stored.version));
         }
@@ -84,12 +84,14 @@ impl<W: HostWorld> Tenure<'_, W> {
         }
     }
 
-    /// Stores the first files, and makes the lineage the stored copy.
+    /// Stores the first files, and makes the lineage the stored copy. Into one that it continues
+    /// it sends nothing while the custody says where that ends.
     pub(super) async fn open(&self) -> Result<(), Fault> {
         if self.state().open {
             return Ok(());
         }
-        if self.ports().rules.enforced(Rule::OpenAfterFirstFile) {
+        let continues = self.inherited.is_some();
+        if !continues && self.ports().rules.enforced(Rule::OpenAfterFirstFile) {
             self.send_archive().await?;
             self.send_changes().await?;
         }
@@ -99,16 +101,21 @@ impl<W: HostWorld> Tenure<'_, W> {
             false => now.open(with, self.number),
         });
         match opened.await {
-            Ok(_) | Err(Unchanged::Refused(AppRefusal::Done)) => self.state().open = true,
+            Ok(_) | Err(Unchanged::Refused(AppRefusal::Done)) => {}
             Err(unchanged) => return Err(unchanged.into()),
         }
+        if continues {
+            self.send_changes().await?;
+        }
+        self.state().open = true;
         Ok(())
     }
 
     /// A file is sent as it was first made, however often: any of the requests may land last.
     pub(super) async fn send(&self, unsent: &Unsent) -> Result<(), Fault> {
         let (key, at) = (format!("{}{}", self.prefix, unsent.piece), self.now());
-        let version = self.ports().bucket.put(&key, &unsent.file, at).await?;
+        let put = async { self.ports().bucket.put(&key, &unsent.file, at).await };
+        let version = self.heard(put).await?;
         let bytes = unsent.bytes;
         (self.keeper.agent).measured(|rates| &mut rates.bucket, bytes, at);
         self.state()

@@ -3,14 +3,15 @@
 //! It runs beside the storing of changes, which a large file must not hold up.
 
 use bronzeward_apps::ports::{Fault, RegionObjects};
-use bronzeward_custody::{Level, Moment, Span};
+use bronzeward_custody::{Level, Moment, Piece, Span, is_long};
 
 use super::{Ended, Tenure, Unsent};
 use crate::ports::{AppFolder, HostWorld, Packed, Replicas};
 
 struct Tidied {
     archive_at: Moment,
-    full_at: Moment,
+    /// `None` while one is due at once.
+    full_at: Option<Moment>,
     /// The position of the last file that has every page.
     full: u64,
     /// Made, and not stored yet.
@@ -19,10 +20,14 @@ struct Tidied {
 
 impl<W: HostWorld> Tenure<'_, W> {
     pub(super) async fn tidy(&self) -> Ended {
+        let spans = self.stored_spans();
+        let whole = spans.iter().filter(|(span, _)| span.level == Span::FULL);
         let mut tidied = Tidied {
             archive_at: self.now(),
-            full_at: self.now(),
-            full: 1,
+            // What earlier tenures stored is not on this disk to be merged, and each of them may
+            // have been shorter than the interval.
+            full_at: (!is_long(&spans)).then(|| self.now()),
+            full: whole.map(|(span, _)| span.max).max().unwrap_or(1),
             unsent: None,
         };
         loop {
@@ -36,6 +41,18 @@ impl<W: HostWorld> Tenure<'_, W> {
                 self.keeper.warn(&fault);
             }
         }
+    }
+
+    fn stored_spans(&self) -> Vec<(Span, u64)> {
+        let state = self.state();
+        let spans = state
+            .stored
+            .iter()
+            .filter_map(|(piece, stored)| match piece {
+                Piece::Database(span) => Some((*span, stored.bytes)),
+                Piece::Archive(_) => None,
+            });
+        spans.collect()
     }
 
     async fn archive_if_due(&self, tidied: &mut Tidied) -> Result<(), Fault> {
@@ -65,10 +82,9 @@ impl<W: HostWorld> Tenure<'_, W> {
             let next = self.state().superfluous.last().cloned();
             let Some((piece, version)) = next else { break };
             let key = format!("{}{piece}", self.prefix);
-            self.ports()
-                .bucket
-                .delete(&key, Some(&version), self.now())
-                .await?;
+            let bucket = &self.ports().bucket;
+            let delete = async { bucket.delete(&key, Some(&version), self.now()).await };
+            self.heard(delete).await?;
             self.state()
                 .superfluous
                 .retain(|(_, other)| *other != version);
@@ -94,12 +110,13 @@ impl<W: HostWorld> Tenure<'_, W> {
             }
             return Ok(Some(merged));
         }
-        let due = self.now().since(tidied.full_at) >= self.timing().full_file_interval;
+        let interval = self.timing().full_file_interval;
+        let due = (tidied.full_at).is_none_or(|at| self.now().since(at) >= interval);
         if !due || self.state().position <= tidied.full {
             return Ok(None);
         }
         let full = ports.replicas.full(place, self.database()).await?;
-        (tidied.full_at, tidied.full) = (self.now(), full.span.max);
+        (tidied.full_at, tidied.full) = (Some(self.now()), full.span.max);
         Ok(Some(full))
     }
 }

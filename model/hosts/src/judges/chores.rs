@@ -68,7 +68,7 @@ impl World {
     }
 
     /// Whether this is no parking: a pusher withdraws from its lane, or a tenure deletes a file of
-    /// its own that another has replaced.
+    /// its lineage that another has replaced.
     pub fn is_housekeeping(
         &self,
         actor: usize,
@@ -80,10 +80,8 @@ impl World {
             return false;
         };
         let objects = &self.buckets[bucket];
-        let Some(stored) = objects
-            .find(key, version)
-            .filter(|stored| stored.by == actor)
-        else {
+        let own = |stored: &&Stored| stored.by == actor || self.has_continued(host, key);
+        let Some(stored) = objects.find(key, version).filter(own) else {
             return false;
         };
         if self.hosts[host].region != bucket {
@@ -100,6 +98,19 @@ impl World {
         key.starts_with(keys::APPS)
             && Piece::parse(&key[end..]).is_some()
             && objects.contents(&key[..end]).any(replaces)
+    }
+
+    /// Whether a tenure of the host has opened in the key's lineage after another.
+    fn has_continued(&self, host: usize, key: &str) -> bool {
+        let history = self.app_in(key).map(|app| &self.apps[app].history);
+        (history.iter().flat_map(|history| history.windows(2))).any(|two| {
+            let both = two[0].data.as_ref().zip(two[1].data.as_ref());
+            both.is_some_and(|(before, data)| {
+                (before.lineage == data.lineage && before.tenure < data.tenure)
+                    && two[1].custodian == Some(self.hosts[host].id)
+                    && key.starts_with(&data.extent(two[1].app).prefix)
+            })
+        })
     }
 
     pub fn judge_copy(&mut self, landing: &Landing, from: &str, version: u64) {

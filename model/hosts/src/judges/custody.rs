@@ -238,12 +238,30 @@ impl World {
         }
     }
 
+    fn count_continuing(&mut self, before: &Custody, after: &Custody, what: Step) {
+        let (Some(earlier), Some(data), Some(last)) = (&before.data, &after.data, &after.tenure)
+        else {
+            return;
+        };
+        let same = earlier.lineage == data.lineage;
+        self.saw(match what {
+            Step::TenureOpened if same && last.kept.is_some() => Sometimes::ContinuedOnItsDisk,
+            Step::TenureOpened if same => Sometimes::ContinuedElsewhere,
+            Step::HostLost if same && earlier != data => Sometimes::ContinuedOnTrialAndLost,
+            Step::TenureClosed | Step::HandedOver if data.continuable.is_none() => {
+                Sometimes::ClosedUnheard
+            }
+            _ => return,
+        });
+    }
+
     fn count_step(&mut self, before: &Custody, after: &Custody, what: Step) {
         let (moving, last) = (before.moving.as_ref(), after.tenure.as_ref());
         let listed = moving.is_some_and(|moving| moving.list.is_some());
         let same_disk = before.tenure.as_ref().zip(last);
         let same_disk = same_disk.is_some_and(|(earlier, last)| earlier.stay == last.stay);
         let lost = |host| before.stay_on(host).is_some() && after.stay_on(host).is_none();
+        self.count_continuing(before, after, what);
         let seen = match what {
             Step::Confirmed if listed => Sometimes::MovedAcrossRegions,
             Step::Confirmed => Sometimes::MovedWithinRegion,

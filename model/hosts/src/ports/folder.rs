@@ -9,7 +9,7 @@ use bronzeward_hosting::ports::{AppFolder, Archive, Place, Sizes, Space, Unless}
 use bronzeward_words::id::AppId;
 
 use super::{Port, away, unfit};
-use crate::machine::{Host, StayFolder};
+use crate::machine::{Captured, Host, StayFolder};
 use crate::trace::note;
 use crate::world::World;
 use crate::writes::{Content, Writes};
@@ -102,7 +102,7 @@ impl AppFolder for Port {
     async fn prepare(&self, place: Place) -> Result<(), Fault> {
         self.fallible("prepare", |world| {
             let host = &mut world.hosts[self.home];
-            host.stays.entry(place).or_default().captured.clear();
+            host.stays.entry(place).or_default().captured = Captured::default();
             host.empty_spool(place);
             Ok(())
         })

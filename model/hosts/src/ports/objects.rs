@@ -193,6 +193,7 @@ impl World {
     pub(crate) fn plant(&mut self, bucket: usize, key: &str, content: Content) {
         let stored = Stored {
             number: self.serial(),
+            bytes: self.size(&content),
             content: Some(content),
             by: usize::MAX,
             timely: false,
@@ -203,6 +204,7 @@ impl World {
     fn store(&mut self, landing: &Landing, content: Option<Content>) -> Stored {
         let stored = Stored {
             number: self.serial(),
+            bytes: content.as_ref().map_or(0, |content| self.size(content)),
             content,
             by: landing.actor,
             timely: landing.timely,

@@ -5,17 +5,18 @@ use bronzeward_custody::{Level, Moment, Span};
 use bronzeward_hosting::ports::{Alarm, Packed, Place, Replicas, Verify};
 
 use super::{Port, away, unfit};
+use crate::machine::Captured;
 use crate::world::World;
 use crate::writes::{Content, Damage, DatabaseFile, Writes};
 
 impl World {
-    /// What the database held at each file, with one more if it has changed.
-    fn capture(&mut self, host: usize, place: Place) -> Result<&[Writes], Fault> {
+    /// With one more if the database has changed.
+    fn capture(&mut self, host: usize, place: Place) -> Result<&Captured, Fault> {
         let stay = self.hosts[host].stay(place)?;
         let changed = stay
             .database
-            .filter(|now| stay.captured.last() != Some(now));
-        stay.captured.extend(changed);
+            .filter(|now| stay.captured.last() != Some(*now));
+        stay.captured.files.extend(changed);
         Ok(&stay.captured)
     }
 
@@ -46,11 +47,8 @@ impl Replicas for Port {
     async fn capture(&self, place: Place, _: &str, after: u64) -> Result<Vec<Packed>, Fault> {
         self.fallible("capture", |world| {
             let captured = world.capture(self.home, place)?;
-            let added = |number: usize| match number {
-                1 => captured[0],
-                _ => captured[number - 1] - captured[number - 2],
-            };
-            let new: Vec<_> = (after as usize + 1..=captured.len()).map(added).collect();
+            let new = (after + 1..=captured.position()).map(|number| captured.added_by(number));
+            let new: Vec<_> = new.collect();
             let pack = |(number, writes)| {
                 let (level, min, max) = (0, number, number);
                 world.pack(self.home, place, Span { level, min, max }, writes)
@@ -60,13 +58,41 @@ impl Replicas for Port {
         .await
     }
 
+    async fn resume(
+        &self,
+        place: Place,
+        _: &str,
+        position: u64,
+        mark: Option<&str>,
+    ) -> Result<(), Fault> {
+        self.fallible("resume", |world| {
+            let stay = world.hosts[self.home].stay(place)?;
+            let same = |now: &Writes| mark.is_none_or(|mark| mark == now.digest());
+            stay.captured = Captured {
+                after: position,
+                known: stay.database.filter(same),
+                files: Vec::from_iter(stay.database),
+            };
+            Ok(())
+        })
+        .await
+    }
+
+    async fn mark(&self, place: Place) -> Result<String, Fault> {
+        self.fallible("mark", |world| {
+            let last = world.hosts[self.home].stay(place)?.captured.last();
+            Ok(last.map(Writes::digest).unwrap_or_default())
+        })
+        .await
+    }
+
     async fn full(&self, place: Place, _: &str) -> Result<Packed, Fault> {
         self.fallible("full", |world| {
             let captured = world.capture(self.home, place)?;
-            let Some(&writes) = captured.last() else {
+            let Some(writes) = captured.last() else {
                 return away("there is no database");
             };
-            let (level, min, max) = (Span::FULL, 1, captured.len() as u64);
+            let (level, min, max) = (Span::FULL, 1, captured.position());
             Ok(world.pack(self.home, place, Span { level, min, max }, writes))
         })
         .await

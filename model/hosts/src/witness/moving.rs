@@ -23,6 +23,7 @@ witnesses! {
     an_approval_is_of_earlier_settings: InputsApproved => CutoverApproved;
     a_database_is_too_large_for_the_window: WindowAdmits => InTheWindow;
     a_target_cannot_store_for_a_while: DeadlineKept => InTheWindow, ConfirmAfterOpen => WholeCopy;
+    a_target_that_continues_the_lineage_cannot_store: ;
     a_dead_agents_push_lands_after_the_list: ListByVersion => OwnData;
     a_target_is_cut_off_on_trial: TakenBackUnbegun => OneProgram;
     settings_change_in_a_cutover: SettingsHold => ByTheTable, CustodianBegins => ByTheTable;
@@ -114,13 +115,21 @@ fn a_database_is_too_large_for_the_window(run: &mut Run) -> Played {
     is_not_stopped(run)
 }
 
-fn a_target_cannot_store_for_a_while(run: &mut Run) -> Played {
+fn cannot_store(run: &mut Run, target: usize) -> Played {
     run.serving()?;
-    run.fail(NEAR, Verb::Put, "");
-    run.moves(NEAR, Step::HandedOver)?;
+    run.fail(target, Verb::Put, "apps/");
+    run.moves(target, Step::HandedOver)?;
     run.pause(70)?;
     run.free();
     run.step(Step::Returned)
+}
+
+fn a_target_cannot_store_for_a_while(run: &mut Run) -> Played {
+    cannot_store(run, FAR)
+}
+
+fn a_target_that_continues_the_lineage_cannot_store(run: &mut Run) -> Played {
+    cannot_store(run, NEAR)
 }
 
 fn a_dead_agents_push_lands_after_the_list(run: &mut Run) -> Played {

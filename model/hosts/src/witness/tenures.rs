@@ -2,6 +2,7 @@
 
 use bronzeward_apps::ports::Order;
 use bronzeward_words::apps::CustodyStep as Step;
+use bronzeward_words::id::LineageId;
 
 use super::stage::{HOME, NEAR, QUIET};
 use super::{Played, witnesses};
@@ -17,7 +18,12 @@ witnesses! {
         ProgramEndsWithAgent => Attended;
     an_app_is_deleted_while_it_starts: BeginKinds => ByTheTable;
     a_host_is_lost_before_its_tenure_begins: BeginBeforeLaunch => NoSilentLoss;
-    a_file_of_a_dead_agent_lands_late: LineagePerTenure => WholeCopy;
+    a_file_of_a_dead_agent_lands_late: LineagePerTenure => WholeCopy,
+        ContinueOnlyClosed => WholeCopy;
+    an_archive_that_was_sent_twice_lands_after_the_next_start: EveryAnswerHeard => WholeCopy;
+    a_continued_lineage_is_restored: PositionFile => AppRests;
+    an_app_moves_within_its_region_and_back_in_one_lineage: ;
+    a_target_that_continued_the_lineage_is_lost: ;
     an_archive_lands_after_its_repetition: SameBytes => WholeCopy;
     two_tenures_die_on_one_disk: StoredCopyOnly => OwnData, TrafficAfterOpen => NoEarlyTraffic,
         LossNamed => NoSilentLoss, LossNamesUnsaved => NoSilentLoss;
@@ -70,6 +76,58 @@ fn a_file_of_a_dead_agent_lands_late(run: &mut Run) -> Played {
     run.served_by(HOME)?;
     run.rows(3)?;
     run.pause(20)
+}
+
+fn lineage(run: &Run) -> Option<LineageId> {
+    run.custody().data.as_ref().map(|data| data.lineage)
+}
+
+fn closed_and_started(run: &mut Run) -> Played {
+    run.strike(HOME, Strike::EndAgent);
+    run.step(Step::TenureClosed)?;
+    run.served_by(HOME)
+}
+
+fn an_archive_that_was_sent_twice_lands_after_the_next_start(run: &mut Run) -> Played {
+    run.serving()?;
+    let first = lineage(run);
+    run.once(HOME, Verb::Put, "files/", Fate::Late(20 * SECOND));
+    run.write(true);
+    run.sprung()?;
+    run.write(true);
+    closed_and_started(run)?;
+    run.pause(20)?;
+    let last = lineage(run);
+    run.demand("the lineage is new", |_| last != first)
+}
+
+fn a_continued_lineage_is_restored(run: &mut Run) -> Played {
+    run.serving()?;
+    run.rows(5)?;
+    closed_and_started(run)?;
+    run.strike(HOME, Strike::EndAgent);
+    run.step(Step::TenureClosed)?;
+    run.restart(HOME);
+    run.rests()
+}
+
+fn an_app_moves_within_its_region_and_back_in_one_lineage(run: &mut Run) -> Played {
+    run.serving()?;
+    let first = lineage(run);
+    run.moves(NEAR, Step::Confirmed)?;
+    run.write(true);
+    run.pause(6)?;
+    run.moves(HOME, Step::Confirmed)?;
+    let last = lineage(run);
+    run.demand("the lineage is the first", |_| last == first)
+}
+
+fn a_target_that_continued_the_lineage_is_lost(run: &mut Run) -> Played {
+    run.serving()?;
+    run.moves(NEAR, Step::TenureOpened)?;
+    run.rows(2)?;
+    run.loses(NEAR)?;
+    run.served_by(HOME)
 }
 
 fn an_archive_lands_after_its_repetition(run: &mut Run) -> Played {

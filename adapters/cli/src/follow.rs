@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 
 use bronzeward_client::api::bodies::operation::Operation;
 use bronzeward_client::api::bodies::plan::Plan;
+use bronzeward_client::api::bodies::timeline::event_id;
 use bronzeward_client::api::routes;
 use bronzeward_client::{settling, wording};
 use bronzeward_words::id::{OperationId, PlanId};
@@ -52,7 +53,7 @@ fn next_event(s: &Session, operation: &Operation) -> Done {
     let client = s.client()?;
     let after = operation
         .last_event
-        .map(|number| format!("{}:{number}", operation.epoch));
+        .map(|number| event_id(operation.epoch, number));
     let event = async {
         let mut events = client.events(operation.id, after.as_deref()).await.ok()?;
         while !String::from_utf8_lossy(&events.chunk().await?).contains("data:") {}

@@ -1,5 +1,7 @@
 //! What an agent says of itself and its host.
 
+use std::collections::BTreeMap;
+
 use bronzeward_words::apps::AppAlert;
 use bronzeward_words::id::{AppId, HostId};
 use serde::{Deserialize, Serialize};
@@ -31,6 +33,9 @@ pub struct Card {
     pub free_bytes: u64,
     /// Those that it looks after, as custodian, as target or for a chore.
     pub apps: Vec<AppId>,
+    /// By app, the tenure whose program has answered and not failed since. `None` does not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answered: Option<BTreeMap<AppId, u64>>,
     /// It has no other way to the server.
     pub troubles: Vec<Trouble>,
     /// It has found the proof that its machine is off for good.

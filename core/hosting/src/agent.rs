@@ -66,6 +66,8 @@ pub struct Figures {
     pub tenures: u64,
     /// That its custody names.
     pub losses: u64,
+    /// The tenure whose program has answered, and not failed since.
+    pub answered: Option<u64>,
 }
 
 #[derive(Default)]
@@ -231,6 +233,7 @@ impl<W: HostWorld> Agent<W> {
             let news = last.as_ref().is_none_or(|last| {
                 let now = self.card(last.free_bytes);
                 let told = (&last.troubles, &last.apps) == (&now.troubles, &now.apps);
+                let told = told && last.answered == now.answered;
                 !told || now.at.since(last.at) >= self.timing.card_interval()
             });
             if news {
@@ -260,6 +263,7 @@ impl<W: HostWorld> Agent<W> {
             alert,
             say: say.clone(),
         });
+        let answered = |(app, of): (&AppId, &Figures)| Some((*app, of.answered?));
         Card {
             host: me.host,
             name: me.name,
@@ -272,6 +276,7 @@ impl<W: HostWorld> Agent<W> {
             rates: state.rates,
             free_bytes,
             apps: state.apps.keys().copied().collect(),
+            answered: Some(state.apps.iter().filter_map(answered).collect()),
             troubles: troubles.collect(),
             lost: state.lost,
         }

@@ -43,8 +43,13 @@ pub struct App {
     /// The one host that may run it.
     pub custodian: Option<HostId>,
     pub settings: AppSettingsId,
-    /// The last one. An app that is `serving` or `moving` has traffic while this is `open`.
+    /// The last one. An app that is `serving` or `moving` has traffic while this is `open` and its
+    /// program has answered.
     pub tenure: Option<Tenure>,
+    /// Whether that tenure's program has answered and not failed since, by its host's card, which
+    /// is some seconds behind. Absent where no card says.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub answered: Option<bool>,
     /// The region of its stored copy; null where nothing is stored.
     pub stored_in: Option<String>,
     /// It was given up, and waits for a clearance.
@@ -201,9 +206,12 @@ pub struct DeleteApp {
 impl Checked for DeleteApp {}
 
 endpoints! { routes:
-    /// Those that are not gone. `host` is the custodian.
+    /// Those that are not gone, unless `kind` asks for these. `host` is the custodian.
     ListApps = Get "/api/v1/apps" -> 200 Page<App>,
-        paged(&[Parameter::MachineName("name"), BY_HOST, ORDER]);
+        paged(&[
+            Parameter::MachineName("name"), BY_HOST, Parameter::OneOf("kind", CustodyKind::WORDS),
+            ORDER
+        ]);
 
     ReadApp { app: AppId } = Get "/api/v1/apps/{app}" -> 200 App;
 

@@ -1,5 +1,7 @@
 //! The timeline of a machine and the events of an operation.
 
+use std::fmt::Display;
+
 use serde_json::{Map, Value};
 
 use schemars::JsonSchema;
@@ -7,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::bodies::common::By;
 use crate::value::Timestamp;
+use bronzeward_words::id::EpochId;
 use bronzeward_words::{EventKind, PreflightCause, PreflightCheck, TimelineKind};
 
 /// A check that failed before a plan was carried out, and why. A `refusal` entry lists them as
@@ -37,6 +40,11 @@ pub struct TimelinePage {
     pub next: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tail: Option<String>,
+}
+
+/// What an event is known by, in a page and in a stream.
+pub fn event_id(epoch: EpochId, number: impl Display) -> String {
+    format!("{epoch}:{number}")
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

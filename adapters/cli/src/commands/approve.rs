@@ -132,13 +132,14 @@ fn waiting(s: &Session) -> Done {
         }
     }
     let decisions = observed::waiting::for_approval(s)?;
+    let moves = super::app::show::for_approval(s)?;
     if s.out
         .items(changes.values().flatten().map(|plan| &plan.raw))
     {
         return Ok(());
     }
     let Some(first) = changes.keys().next() else {
-        if !decisions {
+        if !decisions && !moves {
             s.out.note("Nothing waits for approval.");
         }
         return Ok(());

@@ -6,7 +6,7 @@ use bronzeward_client::api::bodies::cluster::Cluster;
 use bronzeward_client::api::bodies::recovery::RecoveryMode;
 use bronzeward_client::api::routes;
 use bronzeward_client::deciding::UNDER_WAY;
-use bronzeward_client::wording::count;
+use bronzeward_client::wording::{apps, count};
 use clap::Args;
 use serde_json::json;
 
@@ -40,7 +40,9 @@ impl Status {
         };
         let only = chosen.and(clusters.first()).map(|cluster| cluster.id);
         let decisions = Decisions::read(s, &UNDER_WAY, only)?;
-        let warnings = [warnings(s)?, decisions.warnings.clone()].concat();
+        let apps = super::app::show::all(s)?;
+        let mut warnings = [warnings(s)?, decisions.warnings.clone()].concat();
+        warnings.extend(apps.iter().flat_map(|app| apps::warnings(app)));
         warnings.iter().for_each(|warning| s.out.warn(warning));
         if clusters.is_empty() {
             s.out.say("No cluster is recorded yet.");
@@ -67,11 +69,14 @@ impl Status {
             say(s, state, &names, &command);
             all.push(json!({ "cluster": null, "state": state, "machines": [], "decisionsFor": names, "command": command }));
         }
-        for (at, (state, app, command)) in super::app::show::waiting(s)?.into_iter().enumerate() {
+        let needy = apps
+            .iter()
+            .filter_map(|app| Some((&app.name, apps::needs(app)?)));
+        for (at, (app, (state, command))) in needy.enumerate() {
             if at == 0 {
                 s.out.heading("Apps");
             }
-            say(s, state, std::slice::from_ref(&app), &command);
+            say(s, state, std::slice::from_ref(app), &command);
             all.push(json!({ "cluster": null, "state": state, "machines": [], "app": app, "command": command }));
         }
         s.out.data(&json!({ "waiting": all, "warnings": warnings }));

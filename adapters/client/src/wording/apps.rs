@@ -4,16 +4,17 @@ use bronzeward_api::bodies::app::{App, AppEntry, Loss};
 use bronzeward_api::bodies::host::Host;
 use bronzeward_api::bodies::moves::{Move, MoveFinding};
 use bronzeward_words::apps::{
-    AppRefusal, CustodyKind, CustodyStep, Cutover, MoveCheck, MoveState, TenureState,
+    AppAlert, AppRefusal, CustodyKind, CustodyStep, Cutover, MoveCheck, MoveState, TenureState,
 };
 
 use super::{capital, count};
 
-/// Whether its host has started it. A custody does not say when the program first answers.
+/// Whether its host has stored its first files, and its program has answered.
 pub fn is_started(app: &App) -> bool {
     let mut tenure = app.tenure.iter();
     matches!(app.kind, CustodyKind::Serving | CustodyKind::Moving)
         && app.failed.is_none()
+        && app.answered != Some(false)
         && tenure.any(|one| one.state == TenureState::Open && Some(one.host) == app.custodian)
 }
 
@@ -47,6 +48,17 @@ pub fn needs(app: &App) -> Option<(&'static str, String)> {
         _ => return None,
     };
     Some((state, format!("bronzectl app {verb} {}{rest}", app.name)))
+}
+
+/// A line for each alert that the app's state does not tell, and after which all is not well.
+pub fn warnings(app: &App) -> impl Iterator<Item = String> {
+    use AppAlert::{AppDoesNotStart, Returned, Stranded};
+    let alerts = app.alerts.iter();
+    let untold = alerts.filter(|one| !matches!(one.alert, AppDoesNotStart | Stranded | Returned));
+    untold.map(|one| {
+        let (name, alert, say) = (&app.name, one.alert, sentence(&one.say));
+        format!("The app {name} has the alert {alert}. {say} bronzectl app show {name}")
+    })
 }
 
 pub fn waits_for_approver(moving: &Move) -> bool {

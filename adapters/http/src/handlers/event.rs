@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use axum::response::sse::{Event as Sent, KeepAlive, Sse};
 use bronzeward_api::bodies::common::Page as WirePage;
-use bronzeward_api::bodies::timeline::Event;
+use bronzeward_api::bodies::timeline::{Event, event_id};
 use bronzeward_api::routes::{self, Endpoint};
 use bronzeward_core::problem::{Problem, ProblemCode};
 use bronzeward_core::time::DbTime;
@@ -37,7 +37,7 @@ const BATCH: u16 = 500;
 
 fn event(row: &EntryRow, epoch: EpochId) -> Result<Event, Refused> {
     Ok(Event {
-        id: format!("{epoch}:{}", row.number),
+        id: event_id(epoch, row.number),
         kind: row.kind,
         at: wire::time(row.at),
         data: wire::object(&row.data)?,
@@ -260,7 +260,7 @@ impl<W: AppWorld> Follows<W> {
         }
         let events = events?;
         for (number, kind, text) in events.items {
-            let sent = Sent::default().id(format!("{epoch}:{number}"));
+            let sent = Sent::default().id(event_id(epoch, number));
             self.ready.push_back(sent.event(kind).data(text));
             self.after = Some(number);
         }
@@ -277,7 +277,7 @@ mod tests {
     fn a_stream_goes_on_after_an_event_of_its_own_epoch_alone() {
         let (epoch, other) = (EpochId::from_bits(1), EpochId::from_bits(2));
         assert_eq!(resumed("", epoch), Ok(None));
-        assert_eq!(resumed(&format!("{epoch}:7"), epoch), Ok(Some(7)));
+        assert_eq!(resumed(&event_id(epoch, 7), epoch), Ok(Some(7)));
         let unknown = [
             format!("{other}:7"),
             format!("{epoch}:"),

@@ -58,6 +58,10 @@ async fn wrong_credentials_fail_until_their_file_is_mended() {
         .replace("aws_access", "AWS_ACCESS");
     std::fs::write(&path, format!("\u{feff}{as_windows_saves}")).unwrap();
     bucket.check(None).await.unwrap();
+    let commented = right.replace('\n', "  # since May\n");
+    let commented = format!("# aws_access_key_id = former\n; ours\n[default]\n{commented}");
+    std::fs::write(&path, commented).unwrap();
+    bucket.check(None).await.unwrap();
 
     let of_another_host = control(&buckets.control(lon)).check(Some(dub)).await;
     assert_unfit(of_another_host, "does not allow this");

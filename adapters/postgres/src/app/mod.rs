@@ -97,11 +97,14 @@ stored!(AppRow in app {
 } by AppId);
 
 fn apps(filter: &AppFilter) -> app::BoxedQuery<'static, Pg> {
-    let there = app::kind.ne(CustodyKind::Gone.raw());
-    let mut query = app::table.filter(there).into_boxed();
+    let mut query = app::table.into_boxed();
+    if filter.kind.is_none() {
+        query = query.filter(app::kind.ne(CustodyKind::Gone.raw()));
+    }
     narrow!(
         query,
         app {
+            kind: filter.kind,
             name: filter.name,
             host_id: filter.host
         }

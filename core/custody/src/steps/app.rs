@@ -76,8 +76,11 @@ impl Custody {
     }
 
     pub fn delete<R: Rules>(&self, with: &Deciding<'_, R>) -> Step {
-        self.among(with, &[Serving, Stranded])?;
-        Ok(self.next(with, CustodyStep::Deleting).turning(Deleting))
+        self.among(with, &[Creating, Serving, Stranded])?;
+        let mut next = self.next(with, CustodyStep::Deleting).turning(Deleting);
+        // It needs no proof: its host has begun no tenure, and after this write cannot.
+        next.custody.custodian.take_if(|_| self.kind == Creating);
+        Ok(next)
     }
 
     /// Ends a deletion: by the custodian with its proof, or by anybody where there is none.

@@ -53,7 +53,7 @@ fn cases() -> Vec<Case> {
         case("source lost", ready(), 40, &CustodyKind::ALL, |now, with| now.lose_host(with, &off(dub()))),
         case("target lost", on_trial(), 40, &CustodyKind::ALL, |now, with| now.lose_host(with, &off(lon()))),
         case("rescue", stranded(), 41, &[Stranded], |now, with| now.rescue(with, &stay('c', "ie"))),
-        case("delete", serving(), 40, &[Serving, Stranded], |now, with| now.delete(with)),
+        case("delete", serving(), 40, &[Creating, Serving, Stranded], |now, with| now.delete(with)),
         case("gone", deleting, 41, &[Deleting], |now, with| now.gone(with, Some((dub().host, &proof(None))))),
         case("clear", taken(serving().give_up(&with(5), dub().host, 5, "it ends")), 6, &CustodyKind::ALL, |now, with| now.clear(with)),
         case("chore", taken(ready().abort(&with(13), the_move(), "no")), 900, &CustodyKind::ALL, |now, with| now.finish_chore(with, now.chores[0].id, true)),

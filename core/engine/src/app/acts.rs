@@ -6,6 +6,7 @@ use bronzeward_words::id::{AppId, HostId};
 use bronzeward_words::rules::Rules;
 
 use super::Recorded;
+use super::listening::Listening;
 use super::recording::{Done, Recording};
 use super::refusal::{self, label, misfit};
 use super::view::AppView;
@@ -24,13 +25,19 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
         self.host(host).await?;
         let named = AppFilter {
             name: Some(name.to_owned()),
-            host: None,
+            ..AppFilter::default()
         };
         let others: Vec<AppRow> = self.rows.find(&named).await?;
         if let Some(other) = others.first() {
             let problem = Problem::conflict("Another app has this name.");
             return Err(problem.naming("app", other.id).into());
         }
+        let wanted = Listening {
+            app: self.minted.app,
+            hosts: [host].into(),
+            ports: [settings.listen].into(),
+        };
+        self.port_free(wanted).await?;
         let row = AppRow {
             id: self.minted.app,
             name: name.to_owned(),
@@ -63,6 +70,12 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
         }
         let id = self.minted.settings;
         self.rehearse(&row, |custody, with| custody.change_settings(with, id))?;
+        let has = self.listening(&row).await?;
+        // Of two that a rescue or a restore has brought together, either can still be changed.
+        if !has.ports.contains(&next.listen) {
+            let ports = [next.listen].into();
+            self.port_free(Listening { ports, ..has }).await?;
+        }
         let settings = self.keep_settings(app, next).await?;
         let instruction = InstructionRow {
             settings: Some(id),
@@ -88,6 +101,8 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
         let (row, target) = (self.app(app).await?, self.host(host).await?);
         let stay = self.stay_on(&target)?;
         self.rehearse(&row, |custody, with| custody.rescue(with, &stay))?;
+        let wanted = self.listening_on(&row, host).await?;
+        self.port_free(wanted).await?;
         Ok(InstructionRow {
             host: Some(host),
             ..self.instruction(InstructionKind::Rescue, Some(app))

@@ -7,6 +7,7 @@ mod acts;
 mod copy;
 mod hosts;
 mod ledger;
+mod listening;
 mod moves;
 mod recording;
 mod refusal;

@@ -54,6 +54,8 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
             probe: String::new(),
         };
         self.rehearse(&app, |custody, with| custody.begin_move(with, &begun))?;
+        let wanted = self.listening_on(&app, target.id).await?;
+        self.port_free(wanted).await?;
         let row = MoveRow {
             id: begun.id,
             app: app.id,
@@ -81,8 +83,8 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
         Ok(Recorded::Move(Box::new(row)))
     }
 
-    /// Of a region's other live hosts: one without an app of the same program, then the one with
-    /// most free space, then the least identifier.
+    /// Of a region's other live hosts: one on which the app's port is free, then one without an app
+    /// of the same program, then the one with most free space, then the least identifier.
     async fn choose(&mut self, app: &AppRow, region: &str) -> Done<HostRow> {
         label("/to", region)
             .map_err(|_| misfit("/to", "must be a host's identifier or a region's name"))?;
@@ -97,8 +99,8 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
         let mut ranked = Vec::new();
         for host in hosts {
             let there = AppFilter {
-                name: None,
                 host: Some(host.id),
+                ..AppFilter::default()
             };
             let others: Vec<AppRow> = self.rows.find(&there).await?;
             let mut shared = false;
@@ -106,7 +108,9 @@ impl<R: Rules, T: AppWrites> Recording<'_, R, T> {
                 shared = shared || self.program(other.settings).await? == program;
             }
             let free = host.card.as_ref().map(|card| card.free_bytes);
-            ranked.push(((shared, Reverse(free), host.id), host));
+            let wanted = self.listening_on(app, host.id).await?;
+            let taken = self.port_taken(&wanted).await?.is_some();
+            ranked.push(((taken, shared, Reverse(free), host.id), host));
         }
         let best = ranked.into_iter().min_by_key(|(rank, _)| *rank);
         let none = || conflict(AppRefusal::HostSilent, "The region has no other live host.");

@@ -48,6 +48,8 @@ pub struct AppView {
     pub row: AppRow,
     /// The one that has not ended.
     pub moving: Option<MoveRow>,
+    /// Whether the program of its last tenure has answered, if its custodian's card says.
+    pub answered: Option<bool>,
     pub alerts: Vec<AppAlertRow>,
     pub instructions: Vec<InstructionRow>,
 }
@@ -56,7 +58,16 @@ impl AppView {
     pub async fn of<S: AppReads>(rows: &mut S, row: AppRow) -> Result<Self, StoreError> {
         let mut open: Vec<MoveRow> = rows.find(&MoveFilter::open_of(row.id)).await?;
         let last = Instructions::LastOfApp(row.id, INSTRUCTIONS_SHOWN);
+        let host: Option<HostRow> = match row.host {
+            Some(host) => rows.read(host).await?,
+            None => None,
+        };
+        let told = host.and_then(|host| host.card?.answered);
+        let tenure = row.custody.as_ref().and_then(|it| it.tenure.as_ref());
+        let answered =
+            (told.zip(tenure)).map(|(told, last)| told.get(&row.id) == Some(&last.number));
         Ok(Self {
+            answered,
             moving: open.pop(),
             alerts: rows.find(&StandingAlerts(Some(row.id))).await?,
             instructions: rows.find(&last).await?,
@@ -84,8 +95,8 @@ pub struct Stake {
 impl Stakes {
     pub async fn of<S: AppReads>(rows: &mut S, host: HostId) -> Result<Self, StoreError> {
         let there = AppFilter {
-            name: None,
             host: Some(host),
+            ..AppFilter::default()
         };
         let held: Vec<AppRow> = rows.find(&there).await?;
         let mut apps = Vec::new();

@@ -81,6 +81,7 @@ impl<W: HostWorld> Tenure<'_, W> {
     /// Launches until the program answers, and says when it did. On trial, one time counts for all
     /// launches.
     async fn bring_up(&self, failures: &mut Failures, trial: bool) -> Result<Moment, String> {
+        self.keeper.count(|of| of.answered = None);
         let (rules, timing, first) = (self.ports().rules, self.timing(), self.now());
         let in_time = |from: Moment| {
             let in_time = self.now().since(from) <= timing.ready_within;
@@ -117,6 +118,7 @@ impl<W: HostWorld> Tenure<'_, W> {
                 if !in_time(from) {
                     break failures.add(&late);
                 } else if answers {
+                    self.keeper.count(|of| of.answered = Some(self.number));
                     return Ok(self.now());
                 } else if !self.ports().programs.runs(self.place).await {
                     break failures.add("the program ended before it answered");

@@ -46,7 +46,7 @@ pub fn allows(before: &Custody, after: &Custody, what: Step, by: Option<HostId>)
             steward && to == into
         }
         Step::Rescued => steward && turns(&[Stranded], Serving),
-        Step::Deleting => steward && turns(&[Serving, Stranded], Deleting),
+        Step::Deleting => steward && turns(&[Creating, Serving, Stranded], Deleting),
         Step::Gone => by == before.custodian && turns(&[Deleting], Gone),
         Step::ChoreDone | Step::LeftoverFound => !steward && from == to,
         Step::SettingsChanged => {
@@ -58,6 +58,7 @@ pub fn allows(before: &Custody, after: &Custody, what: Step, by: Option<HostId>)
     let same_custodian = match what {
         Step::HandedOver => after.custodian == moving.map(|moving| moving.to),
         Step::TakenBack | Step::HandedBack => after.custodian == moving.map(|moving| moving.from),
+        Step::Deleting if from == Creating => after.custodian.is_none() && before.tenure.is_none(),
         Step::HostLost | Step::Rescued | Step::Gone => true,
         _ => after.custodian == before.custodian,
     };

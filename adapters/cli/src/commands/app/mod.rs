@@ -31,10 +31,16 @@ use settings::SettingsFile;
 #[derive(Subcommand)]
 pub enum Command {
     /// List the apps, with their hosts and their states
-    List(Listing),
+    List {
+        /// Only those that were deleted, whose timelines remain
+        #[arg(long)]
+        deleted: bool,
+        #[command(flatten)]
+        listing: Listing,
+    },
     /// Show an app, its settings and its move
     Show(OneApp),
-    /// Record an app, and wait until its first host has started it
+    /// Record an app, and wait until its program answers on its first host
     Create(Create),
     /// Replace an app's settings
     Settings {
@@ -74,7 +80,7 @@ pub enum Command {
         #[command(flatten)]
         patience: Patience,
     },
-    /// Show what happened to an app, oldest first
+    /// Show what happened to an app, also to a deleted one, oldest first
     Timeline {
         #[command(flatten)]
         app: OneApp,
@@ -107,10 +113,31 @@ impl OneApp {
         if let Ok(app) = self.app.parse::<AppId>() {
             return s.read(routes::ReadApp { app });
         }
-        let mut all = s.list(routes::ListApps, &[])?;
-        all.retain(|app| app.name == self.app || begins(app.id.as_str(), &self.app));
-        one("app", all, |app| format!("{}  {}", app.id, app.name))
+        one("app", self.fitting(s, &[])?, described)
     }
+
+    /// One that was deleted, where no other fits.
+    fn find_or_deleted(&self, s: &Session) -> Done<AppId> {
+        if let Ok(app) = self.app.parse() {
+            return Ok(app);
+        }
+        let mut found = self.fitting(s, &[])?;
+        if found.is_empty() {
+            found = self.fitting(s, &[show::GONE])?;
+        }
+        Ok(one("app", found, described)?.id)
+    }
+
+    fn fitting(&self, s: &Session, only: &[(&str, &str)]) -> Done<Vec<Got<App>>> {
+        let mut all = s.list(routes::ListApps, only)?;
+        all.retain(|app| app.name == self.app || begins(app.id.as_str(), &self.app));
+        Ok(all)
+    }
+}
+
+fn described(app: &Got<App>) -> String {
+    let created = value::time(&app.created_at);
+    format!("{}  {}, created {created}", app.id, app.name)
 }
 
 #[derive(Args)]
@@ -123,7 +150,10 @@ pub struct Patience {
 impl Command {
     pub fn run(self, s: &Session) -> Done {
         match self {
-            Self::List(listing) => show::list(s, &listing),
+            Self::List { deleted, listing } => match deleted {
+                true => show::deleted(s, &listing),
+                false => show::list(s, &listing),
+            },
             Self::Show(app) => show::app(s, &app.find(s)?),
             Self::Create(create) => create.run(s),
             Self::Settings { app, file } => {
@@ -151,11 +181,7 @@ impl Command {
                 app,
                 newest,
                 listing,
-            } => {
-                // By its whole identifier, also of one that is gone.
-                let id = app.app.parse().or_else(|_| Done::Ok(app.find(s)?.id))?;
-                show::timeline(s, id, newest, &listing)
-            }
+            } => show::timeline(s, app.find_or_deleted(s)?, newest, &listing),
             Self::Delete {
                 app,
                 confirmation,
@@ -243,7 +269,7 @@ fn change_settings(s: &Session, app: &Got<App>, settings: &AppSettings) -> Done 
     Ok(())
 }
 
-/// Waits until an app that has just got a host is started there.
+/// Waits until an app that has just got a host answers there.
 fn started(s: &Session, app: &App) -> Done<Got<App>> {
     let serving = until(s, &show::command(app), || {
         let now = s.read(routes::ReadApp::new(app.id))?;

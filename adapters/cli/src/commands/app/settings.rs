@@ -37,7 +37,7 @@ impl SettingsFile {
 
     /// A fault has a line and a rule. It quotes no key either, since a value may stand for one.
     fn parse(text: &str) -> Read<Self> {
-        let documents = yaml::parse(text).map_err(without_characters)?;
+        let documents = yaml::parse(text).map_err(|fault| without_characters(text, fault))?;
         let root = match &documents[..] {
             [root] => root,
             [] => return Node::from(Value::Null).refuse("it has no settings"),
@@ -64,8 +64,7 @@ impl SettingsFile {
             },
             database: root.needed("database")?.to_owned(),
             ready_path: root.needed("readyPath")?.to_owned(),
-            // What is no number gets the words of one that is out of range.
-            listen: root.needed("listen")?.parse().unwrap_or(0),
+            listen: port(root)?,
             environment: variables(root.at("environment"))?,
             secrets: None,
             reach: texts(root.at("reach"))?,
@@ -113,11 +112,34 @@ fn encrypt(recipient: &str, plain: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// The parser may quote a character, which may be a secret's.
-fn without_characters(mut fault: Fault) -> Fault {
-    if fault.rule.starts_with(yaml::NOT_YAML) {
-        fault.rule = "this is neither YAML nor JSON; a text may need quotes".to_owned();
+fn without_characters(text: &str, fault: Fault) -> Fault {
+    if !fault.rule.starts_with(yaml::NOT_YAML) {
+        return fault;
     }
-    fault
+    // The parser may name the line before the tab.
+    let mut rest = (1..).zip(text.lines()).skip(fault.line.saturating_sub(1));
+    let tab = rest.find(|(_, line)| line.contains('\t'));
+    let blanked = yaml::parse(&text.replace('\t', "  ")).err();
+    let mended = blanked.is_none_or(|other| other.line > fault.line);
+    let (line, rule) = match tab.filter(|_| mended) {
+        Some((line, _)) => (line, "a tab stands here, where YAML takes only blanks"),
+        None => (
+            fault.line,
+            "this is neither YAML nor JSON; a text may need quotes",
+        ),
+    };
+    let rule = rule.to_owned();
+    Fault { line, rule }
+}
+
+/// In quotes too, as templates write it.
+fn port(root: &Node) -> Read<u32> {
+    let digits = root.needed("listen")?.trim();
+    match digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        // One that is too long gets the words of any that is out of range.
+        true => Ok(digits.parse().unwrap_or(0)),
+        false => (root.at("listen")).refuse("`listen` must be a port's number alone, as 8090"),
+    }
 }
 
 fn only(node: &Node, keys: &[&str]) -> Read<()> {

@@ -14,6 +14,7 @@ use crate::session::{Got, Session};
 use crate::value::{self, joined};
 
 const MOVES_SHOWN: usize = 5;
+pub const GONE: (&str, &str) = ("kind", "gone");
 
 pub fn command(app: &App) -> String {
     format!("bronzectl app show {}", app.name)
@@ -45,16 +46,47 @@ pub fn pending(s: &Session, newest_first: &[Instruction]) -> String {
     }))
 }
 
-/// The apps that wait for a person: their state, their name, and the command that goes on.
-pub fn waiting(s: &Session) -> Done<Vec<(&'static str, String, String)>> {
-    if s.read(routes::ReadServer)?.apps.is_none() {
-        return Ok(Vec::new());
+/// Oldest first; none on a server that keeps no apps.
+pub fn all(s: &Session) -> Done<Vec<Got<App>>> {
+    match s.read(routes::ReadServer)?.apps {
+        Some(_) => s.list(routes::ListApps, &[("order", "oldest")]),
+        None => Ok(Vec::new()),
     }
-    let all = s.list(routes::ListApps, &[("order", "oldest")])?;
-    let line = |app: &Got<App>| {
-        wording::needs(app).map(|(state, command)| (state, app.name.clone(), command))
+}
+
+/// Shows the moves that wait for an approver, and says whether there is one.
+pub fn for_approval(s: &Session) -> Done<bool> {
+    let all = all(s)?;
+    let waiting = all.iter().filter_map(|app| {
+        let moving = app.moving.as_ref()?;
+        wording::waits_for_approver(moving).then_some((&app.name, moving))
+    });
+    let waiting: Vec<_> = waiting.collect();
+    let Some((first, _)) = waiting.first() else {
+        return Ok(false);
     };
-    Ok(all.iter().filter_map(line).collect())
+    let rows = waiting.iter().map(|(name, moving)| {
+        vec![
+            s.out.id(moving.id),
+            (*name).clone(),
+            s.called(moving.from),
+            s.called(moving.to),
+            joined(moving.asked_by.iter().map(|by| s.called(by.principal))),
+        ]
+    });
+    let heads = ["MOVE", "APP", "FROM", "TO", "ASKED BY"];
+    s.out.table(&heads, rows.collect());
+    s.out.next(format!("bronzectl app cutover {first}"));
+    Ok(true)
+}
+
+pub fn deleted(s: &Session, listing: &Listing) -> Done {
+    listing.show(s, "deleted apps", &["APP", "NAME", "CREATED"], &|| {
+        rows(s.list(routes::ListApps, &[GONE, NEWEST])?, |app| {
+            let created = value::time(&app.created_at);
+            Ok(vec![s.out.id(app.id), app.name.clone(), created])
+        })
+    })
 }
 
 pub fn list(s: &Session, listing: &Listing) -> Done {

@@ -62,7 +62,8 @@ fn yaml_and_json_with_any_line_ends_give_the_same_settings_and_only_the_key_open
         "reach": ["db.example:5432"], "restart": "anywhere",
     });
     let tabbed = format!("{wanted:#}").replace("  ", "\t");
-    for text in [FILE, &wanted.to_string(), &tabbed] {
+    let quoted = FILE.replace("8090", "\"8090\" # a comment");
+    for text in [FILE, &wanted.to_string(), &tabbed, &quoted] {
         assert_eq!(opened(text), wanted);
         let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
         assert_eq!(opened(&windows), wanted);
@@ -76,7 +77,13 @@ fn yaml_and_json_with_any_line_ends_give_the_same_settings_and_only_the_key_open
 fn a_mistake_is_named_by_its_line_and_its_rule_and_never_by_what_stands_there() {
     for (from, to, said) in [
         (FILE, "", "1: it has no settings"),
-        ("8090", SECRET, "7: `listen` must be from 1024 to 65535"),
+        ("8090", SECRET, "7: `listen` must be a port's number alone"),
+        ("8090", "':8090'", "7: `listen` must be a port's number"),
+        ("8090", "'80'", "7: `listen` must be from 1024 to 65535"),
+        ("  path", "\tpath", "2: a tab stands here"),
+        ("  sha256", "\tsha256", "3: a tab stands here"),
+        (" 8090", "\t8090", "7: a tab stands here"),
+        (SECRET, "@Zq7\tplanted", "11: this is neither YAML nor JSON"),
         ("8090", "80", "7: `listen` must be from 1024 to 65535"),
         (
             "/opt/notes",

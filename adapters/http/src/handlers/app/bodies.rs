@@ -101,6 +101,7 @@ pub fn app(view: AppView) -> App {
             host: it.host,
             state: it.state,
         }),
+        answered: view.answered,
         stored_in: held.and_then(|it| Some(it.data.as_ref()?.region.0.clone())),
         failed: held.and_then(|it| it.failed.as_ref()).map(|it| AppFailure {
             at: moment(it.at),

@@ -76,6 +76,7 @@ pub async fn stakes<W: AppWorld>(
 
 pub async fn list<W: AppWorld>(call: Call<'_, W, routes::ListApps>) -> Handled<routes::ListApps> {
     let filter = AppFilter {
+        kind: call.query.value("kind").and_then(CustodyKind::parse),
         name: call.query.value("name").map(str::to_owned),
         host: call.filter("host")?,
     };

@@ -95,9 +95,11 @@ impl AppRow {
     }
 }
 
-/// Those that are not gone; every given member must match.
+/// Every given member must match.
 #[derive(Clone, Debug, Default)]
 pub struct AppFilter {
+    /// Without it, all but `gone`.
+    pub kind: Option<CustodyKind>,
     pub name: Option<String>,
     pub host: Option<HostId>,
 }

@@ -1,6 +1,7 @@
 //! The command line of the simulator of apps, behind `./dev sim` and `./dev mutate`.
 
 use std::io::Write as _;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Instant;
 
@@ -53,6 +54,9 @@ enum Command {
         /// What every seed is about: moves, hosts, or apps for both in turn.
         #[arg(long, default_value = "apps")]
         hazard: String,
+        /// The folder in which the figures of a clean sweep are kept.
+        #[arg(long, conflicts_with_all = ["from", "seed", "shrink", "without"])]
+        record: Option<PathBuf>,
     },
     /// Plays the witnesses whose name has this part, or all.
     Witness {
@@ -94,6 +98,7 @@ fn serve(command: Command) -> Result<bool, String> {
             shrink,
             without,
             hazard,
+            record,
         } => {
             let known = Hazard::ALL.into_iter().find(|one| one.name() == hazard);
             if known.is_none() && hazard != "apps" {
@@ -107,7 +112,10 @@ fn serve(command: Command) -> Result<bool, String> {
             Ok(match (seed, shrink) {
                 (Some(seed), _) => one(seed, &Plan::of(seed, known), &setting),
                 (_, Some(seed)) => one(seed, &seed::shrunk(seed, &setting), &setting),
-                _ => many(from..from.saturating_add(seeds), &setting),
+                _ => match (many(from..from.saturating_add(seeds), &setting), record) {
+                    (Some(figures), Some(folder)) => keep(&folder, &hazard, seeds, &figures)?,
+                    (clean, _) => clean.is_some(),
+                },
             })
         }
         Command::Witness {
@@ -154,16 +162,29 @@ fn one(seed: u64, plan: &Plan, setting: &Setting) -> bool {
     ran.end.is_ok()
 }
 
-fn many(seeds: std::ops::Range<u64>, setting: &Setting) -> bool {
+/// Only if the witnesses hold too.
+fn keep(folder: &Path, hazard: &str, seeds: u64, figures: &str) -> Result<bool, String> {
+    if !witnesses("", Without::nothing(), false)? {
+        return Ok(false);
+    }
+    let file = folder.join(format!("last-sweep-{hazard}.txt"));
+    let text = format!("./dev sim --hazard {hazard} --seeds {seeds} --record\n{figures}\n");
+    std::fs::write(&file, text).map_err(|error| format!("{}: {error}", file.display()))?;
+    Ok(true)
+}
+
+/// The figures, if the sweep was clean.
+fn many(seeds: std::ops::Range<u64>, setting: &Setting) -> Option<String> {
     say!("seeds {seeds:?}");
     let began = Instant::now();
     let report = sweep(seeds, setting, FAILURES_MOST);
-    for (what, count) in &report.seen {
-        say!("{count:>8}  {what:?}");
-    }
     let (seeds, steps) = (report.seeds, report.steps);
     let rate = seeds as f64 / began.elapsed().as_secs_f64();
-    say!("{seeds} seeds, {steps} steps, {rate:.0} seeds/s");
+    let mut lines = vec![format!("{seeds} seeds, {steps} steps, {rate:.0} seeds/s")];
+    let seen = report.seen.iter();
+    lines.extend(seen.map(|(what, count)| format!("{count:>8}  seeds saw {what:?}")));
+    let figures = lines.join("\n");
+    say!("{figures}");
     let telling = seeds >= TELLING && setting.hazard.is_none();
     let mut never = report.never_seen();
     never.retain(|_| telling);
@@ -178,7 +199,7 @@ fn many(seeds: std::ops::Range<u64>, setting: &Setting) -> bool {
             setting.replay(seed)
         );
     }
-    clean
+    clean.then_some(figures)
 }
 
 fn witnesses(part: &str, rules: Without, traced: bool) -> Result<bool, String> {

@@ -55,9 +55,28 @@ impl Bucket {
         let key = fresh(keys::LANES);
         let fault = |failure| self.fault("trying a lane", failure);
         let pushed = self.put(&key, Vec::new(), &Condition::None, now()).await;
-        let version = pushed.map_err(fault)?.map(|answer| answer.version());
+        let tried = match pushed.map_err(fault)?.map(|answer| answer.version()) {
+            Some(Ok(version)) => self.try_copy_of_the_unread(&key, &version).await,
+            Some(Err(failure)) => Err(failure),
+            None => Ok(()),
+        };
         let cleared = self.clear(&key).await;
-        version.transpose().and(cleared).map_err(fault)
+        tried.and(cleared).map_err(fault)
+    }
+
+    /// A store that does not ask about the source of a copy keeps no region's data from another.
+    async fn try_copy_of_the_unread(&self, key: &str, version: &Version) -> Result<(), Failure> {
+        match self.read(key, Some(version)).await {
+            Err(Failure::Unfit(_)) => {}
+            other => return other.map(drop),
+        }
+        match self.copy(key, version, &format!("{key}@copy"), now()).await {
+            Ok(()) => Err(Failure::Unfit(
+                "lets a host copy what it may not read: each bucket needs the policy of the guide",
+            )),
+            Err(Failure::Unfit(_)) => Ok(()),
+            Err(failure) => Err(failure),
+        }
     }
 
     async fn try_all(

@@ -157,7 +157,8 @@ impl LaneBuckets {
         Ok(())
     }
 
-    /// Pushes an object into that region and withdraws it.
+    /// Pushes an object into that region and withdraws it. A store that lets this host copy it, and
+    /// not read it, is `Unfit`.
     pub async fn check(&self, region: &Region) -> Result<(), Fault> {
         self.of(region)?.check_lanes().await
     }

@@ -41,6 +41,9 @@ class Evaluation:
             self.type(f"bronzectl {start}")
         return self.type("bronzectl draft publish")
 
+    def nothing_waits(self) -> bool:
+        return self.shell.run("bronzectl status --check")[0] == 0
+
     def new_database(self) -> str:
         """Its connection string."""
         suffix = uuid.uuid4().hex
@@ -60,6 +63,10 @@ def started(debian: Debian, work: Path) -> Iterator[Evaluation]:
     with shell([*confined(debian.root, 1000), "--unshare-ipc"], new_folder(work)) as session:
         yield Evaluation(session)
         session.succeeds("bronzeward-evaluation down --remove")
+
+
+def link(said: str) -> str:
+    return str(re.findall(r"http://\S+", said)[-1])
 
 
 def free_ports() -> tuple[int, int]:

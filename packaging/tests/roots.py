@@ -77,7 +77,7 @@ def until(what: str, holds: Callable[[], object]) -> None:
     end = time.monotonic() + PATIENCE
     while not holds():
         assert time.monotonic() < end, f"waited in vain until {what}"
-        time.sleep(0.05)
+        time.sleep(0.2)
 
 
 class Debian:

@@ -63,7 +63,7 @@ def check(debian: Debian, work: Path, *further: str) -> dict[str, str]:
     return {about: "ok" if verdict == "ok" else said for verdict, about, said in lines}
 
 
-# covers-part: MOV-OPS-2 (the agent's package installs on a bare Debian; under its unit's settings `check` passes the machine, and names a store that is away and namespaces that are forbidden)
+# covers-part: MOV-OPS-2 (the agent's package installs on a bare Debian; under its unit's settings, which the test makes without a systemd, `check` passes the machine, and names a store that is away and namespaces that are forbidden)
 def test_the_installed_agent_names_what_its_host_lacks_and_a_purge_leaves_the_key(
     work: Path, dist: Dist
 ) -> None:

@@ -1,13 +1,12 @@
 """A newcomer's first minutes, with the three Debian packages and nothing else."""
 
 import json
-import re
 import time
 from contextlib import suppress
 from pathlib import Path
 
 from .browser import Browser
-from .evaluation import Evaluation, started
+from .evaluation import Evaluation, link, started
 from .roots import Debian, Shell, until
 
 LIMITS = ["not for a cluster that matters", "no password", "unseal key", "no backup", "data along"]
@@ -23,10 +22,6 @@ def listening(shell: Shell) -> list[str]:
     tables = "".join(table.read_text() for table in Path("/proc/net").glob("tcp*"))
     rows = map(str.split, tables.splitlines())
     return [row[1] for row in rows if row[3] == "0A" and f"socket:[{row[9]}]" in sockets]
-
-
-def link(said: str) -> str:
-    return str(re.findall(r"http://\S+", said)[-1])
 
 
 def log_in(evaluation: Evaluation) -> None:
@@ -83,19 +78,16 @@ def test_the_printed_steps_take_a_cluster_in_and_change_its_workers(
         shell, approver = evaluation.shell, Browser()
         log_in(evaluation)
 
-        def nothing_waits() -> bool:
-            return shell.run("bronzectl status --check")[0] == 0
-
         page = approver.press(approver.open(link(evaluation.take_in())), "h-approver")
         approver.press(page, "Approve")
-        until("the machines are taken in", nothing_waits)
+        until("the machines are taken in", evaluation.nothing_waits)
 
         evaluation.type("bronzectl draft put")
         page = approver.open(link(evaluation.type("bronzectl draft publish")))
         assert "262144" in page.text
         assert counted(shell, "landed") == {"cp-1": 0, "worker-1": 0, "worker-2": 0}
         approver.press(page, "Approve")
-        until("the change is applied", nothing_waits)
+        until("the change is applied", evaluation.nothing_waits)
         assert counted(shell, "landed") == {"cp-1": 0, "worker-1": 1, "worker-2": 1}
         assert "demo" in evaluation.type("bronzectl status")
         assert "h-approver" in evaluation.type("bronzectl machine timeline")

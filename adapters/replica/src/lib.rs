@@ -119,14 +119,14 @@ impl Replicas for Replicator {
         database: &str,
         position: u64,
         mark: Option<&str>,
-    ) -> Result<(), Fault> {
+    ) -> Result<bool, Fault> {
         let request = Request::Resume {
             database: self.database(place, database)?,
             spool: self.spool(place),
             after: position,
             mark: mark.map(str::to_owned),
         };
-        self.ask(place, request).await.map(drop)
+        Ok(self.ask(place, request).await?.resumed)
     }
 
     async fn mark(&self, place: Place) -> Result<String, Fault> {

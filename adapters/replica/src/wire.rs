@@ -60,6 +60,7 @@ pub(crate) struct Answer {
     files: Vec<File>,
     alarms: Vec<Row>,
     pub(crate) mark: String,
+    pub(crate) resumed: bool,
     unfit: Option<String>,
     away: Option<String>,
 }

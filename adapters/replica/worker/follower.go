@@ -34,6 +34,7 @@ type follower struct {
 	// The last file's number, and the commit that it reaches.
 	number uint64
 	at     head
+	sums   sums
 }
 
 func (f *follower) capture(path string, into spool, after uint64) ([]packed, error) {
@@ -107,7 +108,7 @@ func (f *follower) full(path string, into spool) ([]packed, error) {
 		return nil, err
 	}
 
-	err = into.write(&file, func(to io.Writer) error { return f.database.packWhole(to, 1, file.Max, at) })
+	err = into.write(&file, func(to io.Writer) error { return f.database.packWhole(to, 1, file.Max, at, nil) })
 
 	return []packed{file}, err
 }
@@ -158,6 +159,10 @@ func (f *follower) packNext(into spool) error {
 		if f.number, err = into.takeUp(); err != nil {
 			return err
 		}
+
+		if f.sums = nil; f.number == 0 {
+			f.sums = sums{}
+		}
 	} else if at.frames == 0 || sameLog && at.frames == f.at.frames {
 		f.at = at
 
@@ -165,13 +170,14 @@ func (f *follower) packNext(into spool) error {
 	}
 
 	file := packed{Min: f.number + 1, Max: f.number + 1}
+	f.sums = f.sums.resized(at.pages)
 
 	if err := into.write(&file, func(to io.Writer) error {
 		if whole {
-			return f.database.packWhole(to, file.Min, file.Max, at)
+			return f.database.packWhole(to, file.Min, file.Max, at, f.sums)
 		}
 
-		return f.database.packChanges(to, file.Max, f.at, at)
+		return f.database.packChanges(to, file.Max, f.at, at, f.sums)
 	}); err != nil {
 		return err
 	}

@@ -30,12 +30,13 @@ type request struct {
 }
 
 type answer struct {
-	ID     uint64   `json:"id"`
-	Files  []packed `json:"files,omitempty"`
-	Alarms []alarm  `json:"alarms,omitempty"`
-	Mark   string   `json:"mark,omitempty"`
-	Unfit  string   `json:"unfit,omitempty"`
-	Away   string   `json:"away,omitempty"`
+	ID      uint64   `json:"id"`
+	Files   []packed `json:"files,omitempty"`
+	Alarms  []alarm  `json:"alarms,omitempty"`
+	Mark    string   `json:"mark,omitempty"`
+	Resumed bool     `json:"resumed,omitempty"`
+	Unfit   string   `json:"unfit,omitempty"`
+	Away    string   `json:"away,omitempty"`
 }
 
 const (
@@ -89,7 +90,7 @@ func serve(stay *follower, asked request) answer {
 	case "capture":
 		said.Files, err = stay.capture(asked.Database, spool(asked.Spool), asked.After)
 	case "resume":
-		err = stay.resume(asked.Database, spool(asked.Spool), asked.After, asked.Mark)
+		said.Resumed, err = stay.resume(asked.Database, spool(asked.Spool), asked.After, asked.Mark)
 	case "mark":
 		said.Mark = stay.mark()
 	case "full":

@@ -12,17 +12,17 @@ import (
 )
 
 // packWhole writes every page as of `at`. It needs a pin that is no younger.
-func (d *database) packWhole(to io.Writer, first, last uint64, at head) error {
+func (d *database) packWhole(to io.Writer, first, last uint64, at head, packed sums) error {
 	inLog, err := d.written(at.copied, at)
 	if err != nil {
 		return err
 	}
 
-	return d.pack(to, first, last, at, inLog, 0)
+	return d.pack(to, first, last, at, inLog, 0, packed)
 }
 
 // packChanges writes what changed between two heads. It needs a pin that is no younger than `since`.
-func (d *database) packChanges(to io.Writer, number uint64, since, at head) error {
+func (d *database) packChanges(to io.Writer, number uint64, since, at head, packed sums) error {
 	if since.salt != at.salt {
 		since.frames = 0
 	}
@@ -32,11 +32,10 @@ func (d *database) packChanges(to io.Writer, number uint64, since, at head) erro
 		return err
 	}
 
-	return d.pack(to, number, number, at, inLog, since.pages)
+	return d.pack(to, number, number, at, inLog, since.pages, packed)
 }
 
-// pack writes the pages that are in the log, and all beyond the first `known`.
-func (d *database) pack(to io.Writer, first, last uint64, at head, inLog map[uint32]int64, known uint32) error {
+func (d *database) pack(to io.Writer, first, last uint64, at head, inLog map[uint32]int64, known uint32, packed sums) error {
 	file, err := ltx.NewEncoder(to)
 	if err != nil {
 		return err
@@ -54,6 +53,19 @@ func (d *database) pack(to io.Writer, first, last uint64, at head, inLog map[uin
 		return err
 	}
 
+	if err := d.read(at, inLog, known, func(page uint32, content []byte) error {
+		packed.note(page, content)
+
+		return file.EncodePage(ltx.PageHeader{Pgno: page}, content)
+	}); err != nil {
+		return err
+	}
+
+	return file.Close()
+}
+
+// read gives the pages that are in the log, and all beyond the first `known`, in their order.
+func (d *database) read(at head, inLog map[uint32]int64, known uint32, take func(uint32, []byte) error) (err error) {
 	pages := slices.DeleteFunc(slices.Sorted(maps.Keys(inLog)), func(page uint32) bool { return page > known })
 	for page := known + 1; page <= at.pages; page++ {
 		if page != ltx.LockPgno(d.pageSize) {
@@ -77,12 +89,12 @@ func (d *database) pack(to io.Writer, first, last uint64, at head, inLog map[uin
 			return err
 		}
 
-		if err := file.EncodePage(ltx.PageHeader{Pgno: page}, content); err != nil {
+		if err := take(page, content); err != nil {
 			return err
 		}
 	}
 
-	return file.Close()
+	return nil
 }
 
 func merge(into spool, level uint8, paths []string) ([]packed, error) {

@@ -80,10 +80,6 @@ func (s spool) noted() uint64 {
 // note keeps the last file's number beyond the file, which the agent discards. It is written in
 // place, so that no worker's death leaves it empty.
 func (s spool) note(number uint64) error {
-	if err := os.MkdirAll(string(s), 0o700); err != nil {
-		return err
-	}
-
 	file, err := os.OpenFile(s.path("position"), os.O_WRONLY|os.O_CREATE, 0o600)
 	if err != nil {
 		return err

@@ -83,9 +83,10 @@ pub struct StoredCopy {
 /// By which the next tenure knows that what it finds is what the lineage holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks {
-    /// The digest of the newest archive.
+    /// The number of the newest archive, and its digest.
+    pub archive: u32,
     pub folder: String,
-    /// The replicator's own, of the files on the disk that the tenure left.
+    /// The replicator's digest of the database that the files make.
     pub database: String,
 }
 

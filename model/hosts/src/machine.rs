@@ -64,14 +64,14 @@ pub struct Captured {
     /// The number before the first of them.
     pub after: u64,
     /// What the database is taken to have held at that number.
-    pub known: Option<Writes>,
+    pub known: Writes,
     /// What it held at each.
     pub files: Vec<Writes>,
 }
 
 impl Captured {
     pub fn last(&self) -> Option<Writes> {
-        self.files.last().copied().or(self.known)
+        self.files.last().copied()
     }
 
     pub fn position(&self) -> u64 {
@@ -81,7 +81,7 @@ impl Captured {
     pub fn added_by(&self, number: u64) -> Writes {
         let place = (number - self.after - 1) as usize;
         let before = place.checked_sub(1).map(|before| self.files[before]);
-        self.files[place] - before.or(self.known).unwrap_or_default()
+        self.files[place] - before.unwrap_or(self.known)
     }
 }
 

@@ -214,7 +214,7 @@ impl AppFolder for DataFolder {
 
     async fn has_database(&self, place: Place, database: &str) -> Result<bool, Fault> {
         let path = self.layout().folder(place).join(database);
-        let look = move |_: &Inner| Ok(disk::look(&path)?.is_some());
+        let look = move |_: &Inner| Ok(disk::look(&path)?.is_some_and(|file| file.len() > 0));
         self.in_turn(place.path(), look).await
     }
 

@@ -95,6 +95,8 @@ async fn preparing_empties_the_spool_and_keeps_the_programs_folder() {
     let bench = Bench::new().await;
     let (folder, place) = (&bench.folder, bench.place);
     assert_eq!(folder.has_database(place, DATABASE).await, Ok(false));
+    bench.write(DATABASE, "");
+    assert_eq!(folder.has_database(place, DATABASE).await, Ok(false));
     bench.write(DATABASE, "pages");
     let [one, two] = ["one", "two"].map(|name| folder.spooled(place, name));
     for file in [&one, &two] {

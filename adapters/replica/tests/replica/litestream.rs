@@ -72,7 +72,7 @@ async fn litestream_restores_our_files_and_we_restore_its() {
     stored.push(stay.merge(1, &stay.files[2..5]).await);
     // With the file that a tenure begins with where it continues a lineage.
     let resumed = stay.replicas.resume(stay.place, DATABASE, 6, None);
-    resumed.await.unwrap();
+    assert!(resumed.await.unwrap());
     app.write(5).await;
     stay.capture().await;
     stored.extend_from_slice(&stay.files[5..]);

@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::os::unix::fs::FileExt;
+use std::path::Path;
 
 use bronzeward_hosting::ports::Replicas;
 use rustix::process::Signal;
@@ -34,14 +35,15 @@ impl Closed {
         Closed { stay, files, mark }
     }
 
+    async fn resumes(&self) -> bool {
+        let (stay, position) = (&self.stay, self.files.len() as u64);
+        let resumed = (stay.replicas).resume(stay.place, DATABASE, position, Some(&self.mark));
+        resumed.await.unwrap()
+    }
+
     /// Writes a row there, sees that all files give its database, and says how large the new are.
-    async fn goes_on_in(&self, stay: &Stay, mark: Option<&str>, worker_dies: bool) -> u64 {
+    async fn goes_on_in(&self, stay: &Stay) -> u64 {
         let position = self.files.len() as u64;
-        let resumed = stay.replicas.resume(stay.place, DATABASE, position, mark);
-        resumed.await.unwrap();
-        if worker_dies {
-            stay.signal_worker(Signal::KILL);
-        }
         let mut app = App::on(&stay.database());
         app.write(1).await;
         let new = stay.capture_after(position).await.unwrap();
@@ -53,59 +55,85 @@ impl Closed {
         }
         new.iter().map(|file| file.bytes).sum()
     }
-
-    async fn goes_on(&self) -> u64 {
-        self.goes_on_in(&self.stay, Some(&self.mark), false).await
-    }
 }
 
 #[tokio::test]
 async fn a_database_that_is_as_it_was_left_or_unpacked_goes_on_with_its_changes_alone() {
-    let closed = Closed::after(async |app, _| app.write(1).await).await;
-    let elsewhere = closed.stay.beside();
-    elsewhere.unpack(&closed.files, ALL).await.unwrap();
-    assert!(closed.goes_on_in(&elsewhere, None, false).await < SMALL);
-    assert!(closed.goes_on().await < SMALL);
+    for last in [
+        &["DELETE FROM notes WHERE id > 60", "VACUUM"],
+        &["PRAGMA busy_timeout = 0", "PRAGMA wal_checkpoint(TRUNCATE)"],
+    ] {
+        let run = async |app: &mut App, _: &Stay| {
+            for statement in last {
+                app.run(statement).await;
+            }
+        };
+        let closed = Closed::after(run).await;
+        let (other, position) = (closed.stay.beside(), closed.files.len() as u64);
+        other.unpack(&closed.files, ALL).await.unwrap();
+        let unpacked = other.replicas.resume(other.place, DATABASE, position, None);
+        assert!(unpacked.await.unwrap());
+        assert_eq!(other.replicas.mark(other.place).await.unwrap(), closed.mark);
+        assert!(closed.goes_on_in(&other).await < SMALL);
 
-    let emptied = async |app: &mut App, _: &Stay| {
-        app.run("PRAGMA busy_timeout = 0").await;
-        app.run("PRAGMA wal_checkpoint(TRUNCATE)").await;
-    };
-    assert!(Closed::after(emptied).await.goes_on().await < SMALL);
-}
-
-#[tokio::test]
-async fn what_somebody_wrote_between_two_tenures_is_stored_with_every_page() {
-    for ends_well in [true, false] {
-        let closed = Closed::after(async |_, _| ()).await;
+        // A look with a tool empties the log, and changes no page.
         let mut tool = App::on(&closed.stay.database());
-        tool.run("UPDATE notes SET body = x'00' WHERE id = 7").await;
-        match ends_well {
-            true => tool.end().await,
-            false => tool.kill().await,
-        }
-        assert!(closed.goes_on().await > SMALL);
+        tool.notes().await;
+        tool.end().await;
+        assert!(closed.resumes().await);
+        assert!(closed.goes_on_in(&closed.stay).await < SMALL);
     }
 }
 
 #[tokio::test]
-async fn a_commit_that_counts_only_when_the_log_is_read_anew_is_stored() {
-    // Its writer was killed between the log and the log's index.
+async fn a_database_that_was_written_or_lost_its_log_between_two_tenures_is_not_resumed() {
+    let closed = Closed::after(async |_, _| ()).await;
+    let mut tool = App::on(&closed.stay.database());
+    tool.run("UPDATE notes SET body = x'00' WHERE id = 7").await;
+    tool.kill().await;
+    assert!(!closed.resumes().await);
+    assert_eq!(closed.stay.capture_after(0).await.unwrap()[0].span.min, 1);
+
+    let closed = Closed::after(async |_, _| ()).await;
+    fs::remove_file(closed.stay.beside_database("-wal")).unwrap();
+    assert!(!closed.resumes().await);
+}
+
+#[tokio::test]
+async fn a_database_with_a_write_that_its_files_lack_is_not_resumed() {
+    // Its writer was killed between the log and the log's index: it counts at the next opening.
     let half_done = async |app: &mut App, stay: &Stay| {
-        let mut options = fs::File::options();
-        let index = options.read(true).write(true);
-        let index = index.open(stay.beside_database("-shm")).unwrap();
+        let index = opened(&stay.beside_database("-shm"));
         let mut header = [0; 96];
         index.read_exact_at(&mut header, 0).unwrap();
         app.run("UPDATE notes SET body = x'00' WHERE id = 7").await;
         index.write_all_at(&header, 0).unwrap();
     };
-    assert!(Closed::after(half_done).await.goes_on().await > SMALL);
+    assert!(!Closed::after(half_done).await.resumes().await);
+
+    let past_the_log = async |app: &mut App, stay: &Stay| {
+        app.run("PRAGMA wal_checkpoint(PASSIVE)").await;
+        app.run("PRAGMA busy_timeout = 0").await;
+        stay.capture_after(1).await.unwrap();
+        assert_eq!(app.run("PRAGMA wal_checkpoint(TRUNCATE)").await[0][0], 0);
+        let file = opened(&stay.database());
+        file.write_all_at(b"from a backup", 51 * 4096 - 100)
+            .unwrap();
+    };
+    assert!(!Closed::after(past_the_log).await.resumes().await);
 }
 
 #[tokio::test]
-async fn a_worker_that_dies_after_it_resumed_is_followed_by_a_file_with_every_page() {
+async fn a_worker_that_follows_a_dead_one_stores_every_page_and_gives_no_mark() {
     let closed = Closed::after(async |_, _| ()).await;
-    let new = closed.goes_on_in(&closed.stay, Some(&closed.mark), true);
-    assert!(new.await > SMALL);
+    let stay = &closed.stay;
+    assert!(closed.resumes().await);
+    stay.signal_worker(Signal::KILL);
+    assert!(closed.goes_on_in(stay).await > SMALL);
+    assert_eq!(stay.replicas.mark(stay.place).await.unwrap(), "");
+}
+
+fn opened(file: &Path) -> fs::File {
+    let mut options = fs::File::options();
+    options.read(true).write(true).open(file).unwrap()
 }

@@ -77,6 +77,7 @@ pub trait AppFolder: Send + Sync + 'static {
         tag: Option<&Tag>,
     ) -> impl Future<Output = Result<(), Fault>> + Send;
 
+    /// An empty file is none.
     fn has_database(
         &self,
         place: Place,

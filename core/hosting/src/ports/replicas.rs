@@ -49,18 +49,18 @@ pub trait Replicas: Send + Sync + 'static {
         after: u64,
     ) -> impl Future<Output = Result<Vec<Packed>, Fault>> + Send;
 
-    /// Makes the file after `position` the first of a spool that was emptied; `capture` gives it. It
-    /// has no page if the database is as [`Self::unpack`] made it, for which there is no `mark`, or
-    /// as it was at that one; else it has every page.
+    /// Takes the database for what the files up to `position` hold, and makes the next one, which
+    /// has no page and which `capture` gives. It does nothing, and says so, where the database is
+    /// missing or differs from a `mark` that is given.
     fn resume(
         &self,
         place: Place,
         database: &str,
         position: u64,
         mark: Option<&str>,
-    ) -> impl Future<Output = Result<(), Fault>> + Send;
+    ) -> impl Future<Output = Result<bool, Fault>> + Send;
 
-    /// Of the database as the last file has it. It tells nothing of what is in there.
+    /// A digest of the database that its files make; empty where it does not know them all.
     fn mark(&self, place: Place) -> impl Future<Output = Result<String, Fault>> + Send;
 
     /// Every page as of some file that `capture` has given or will give.

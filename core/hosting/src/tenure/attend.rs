@@ -166,6 +166,10 @@ impl<W: HostWorld> Tenure<'_, W> {
             if self.fit_since(answered)? && open && !self.state().traffic {
                 self.switch_traffic(true);
                 tracing::info!(app = %self.place.app, tenure = self.number, "traffic is on");
+                if self.state().captured == 0 {
+                    let say = "the program answers, and has no database where its settings say";
+                    tracing::warn!(app = %self.place.app, "{say}");
+                }
             }
             let wait = match self.state().traffic {
                 true => self.timing().poll,

@@ -46,7 +46,7 @@ pub(super) async fn begin<'k, W: HostWorld>(
         }
     }
     let loses = matches!(from, Beginning::Stored(_)) && !custody.at_stake().is_empty();
-    let inherited = inherit(keeper, custody, stay, &from).await;
+    let inherited = inherit(keeper, custody, (stay, &settings.database), &from).await?;
     let begun = Begun {
         stay: stay.clone(),
         lineage: (inherited.as_ref()).map_or_else(|| ports.runtime.mint(), |of| of.lineage),

@@ -11,14 +11,14 @@ use bronzeward_words::rules::{Rule, Rules};
 use super::install::pieces_of;
 use super::{State, Stored, Tenure};
 use crate::keeper::Keeper;
-use crate::ports::{Archive, HostWorld, Replicas};
+use crate::ports::{Archive, HostWorld, Place, Replicas};
 
 /// A lineage as the last tenure left it.
 pub(super) struct Inherited {
     pub lineage: LineageId,
     position: u64,
     archive: u32,
-    marks: Marks,
+    folder: String,
     pieces: BTreeMap<Piece, Stored>,
 }
 
@@ -32,26 +32,47 @@ pub(super) struct Requests {
     held: bool,
 }
 
-/// `None` also where the bucket does not show the lineage whole: a new one then mends that.
+/// `None` also where the bucket or the disk is not as the last tenure left it. A new lineage then
+/// mends the one, or has what the other lacks parked.
 pub(super) async fn inherit<W: HostWorld>(
     keeper: &Keeper<W>,
     custody: &Custody,
-    stay: &Stay,
+    (stay, database): (&Stay, &str),
     from: &Beginning,
-) -> Option<Inherited> {
-    let rules = &keeper.ports().rules;
-    let data = custody.to_continue(rules, stay, from)?;
-    let pieces = pieces_of(keeper, &data.extent(custody.app)).await.ok()?;
+) -> Result<Option<Inherited>, Fault> {
+    let (rules, replicas) = (&keeper.ports().rules, &keeper.ports().replicas);
+    let Some(data) = custody.to_continue(rules, stay, from) else {
+        return Ok(None);
+    };
+    let marks = data.continuable.as_ref();
+    let pieces = pieces_of(keeper, &data.extent(custody.app)).await;
+    let pieces = pieces.unwrap_or_default();
     let names: Vec<_> = pieces.keys().copied().collect();
-    let plan = Plan::of(rules, &names, data.position).ok();
-    let plan = plan.filter(|plan| plan.position > 0)?;
-    Some(Inherited {
+    let plan = Plan::of(rules, &names, data.position).unwrap_or_default();
+    let (position @ 1.., Some(archive)) = (plan.position, plan.archive) else {
+        return Ok(None);
+    };
+    let fits = |marks: &Marks| marks.archive == archive && !marks.database.is_empty();
+    if !marks.is_none_or(fits) {
+        return Ok(None);
+    }
+    if matches!(from, Beginning::Disk { .. }) && rules.enforced(Rule::PositionFile) {
+        let (app, stay) = (custody.app, stay.id);
+        let (place, mark) = (Place { app, stay }, marks.map(|marks| &*marks.database));
+        match replicas.resume(place, database, position, mark).await {
+            Ok(true) => {}
+            // Of a database that cannot be stored, the first capture says why.
+            Ok(false) | Err(Fault::Unfit(_)) => return Ok(None),
+            Err(fault) => return Err(fault),
+        }
+    }
+    Ok(Some(Inherited {
         lineage: data.lineage,
-        position: plan.position,
-        archive: plan.archive?,
-        marks: data.continuable.clone().unwrap_or_default(),
+        position,
+        archive,
+        folder: marks.map(|marks| marks.folder.clone()).unwrap_or_default(),
         pieces,
-    })
+    }))
 }
 
 impl State {
@@ -62,7 +83,7 @@ impl State {
         let newest = inherited.pieces.get(&Piece::Archive(inherited.archive));
         let archive = Archive {
             bytes: newest.map_or(0, |stored| stored.bytes),
-            digest: inherited.marks.folder.clone(),
+            digest: inherited.folder.clone(),
             glance: String::new(),
         };
         self.archive = Some((inherited.archive, archive));
@@ -73,12 +94,14 @@ impl<W: HostWorld> Tenure<'_, W> {
     /// Its first file is small, and shows all the same that this host can store.
     pub(super) async fn take_up(&self, inherited: &Inherited) -> Result<(), Fault> {
         let (ports, position) = (self.ports(), inherited.position);
-        // Somebody may have written to a disk since its tenure was closed.
-        let mark =
-            matches!(self.from, Beginning::Disk { .. }).then_some(&*inherited.marks.database);
         if ports.rules.enforced(Rule::PositionFile) {
-            let database = self.database();
-            (ports.replicas.resume(self.place, database, position, mark)).await?;
+            let (place, database) = (self.place, self.database());
+            // A disk was resumed before the tenure began, which its lineage depends on.
+            if matches!(self.from, Beginning::Stored(_))
+                && !(ports.replicas.resume(place, database, position, None)).await?
+            {
+                return Err(Fault::Unfit("the database has been removed".to_owned()));
+            }
             let mut state = self.state();
             (state.captured, state.position) = (position, position);
         }
@@ -121,13 +144,14 @@ impl<W: HostWorld> Tenure<'_, W> {
         self.count(|of| of.held = false);
     }
 
-    /// Once all is stored. Without a mark the next start on this disk stores every page.
+    /// Once all is stored. Without a mark the next start takes a new lineage.
     pub(super) async fn leave(&self, proof: StopProof) -> StopProof {
         let database = self.ports().replicas.mark(self.place).await;
         let state = self.state();
-        let folder = state.archive.as_ref().map(|(_, newest)| &newest.digest);
+        let newest = state.archive.as_ref();
         let marks = Marks {
-            folder: folder.cloned().unwrap_or_default(),
+            archive: newest.map_or(0, |(number, _)| *number),
+            folder: newest.map(|(_, of)| of.digest.clone()).unwrap_or_default(),
             database: database.unwrap_or_default(),
         };
         proof.leaving(&self.ports().rules, marks, state.requests.unanswered)

@@ -127,8 +127,13 @@ pub(crate) async fn hold<W: HostWorld>(
     custody: &Custody,
     stay: &Stay,
 ) -> Result<(), Fault> {
-    let Some(tenure) = begin::begin(keeper, custody, stay).await? else {
-        return Ok(());
+    let tenure = match begin::begin(keeper, custody, stay).await {
+        Ok(Some(tenure)) => tenure,
+        unbegun => {
+            let (app, stay) = (custody.app, stay.id);
+            keeper.ports().replicas.release(Place { app, stay }).await;
+            return unbegun.map(drop);
+        }
     };
     let ended = tenure.live().await;
     tenure.close(&ended).await;

@@ -64,16 +64,19 @@ impl Replicas for Port {
         _: &str,
         position: u64,
         mark: Option<&str>,
-    ) -> Result<(), Fault> {
+    ) -> Result<bool, Fault> {
         self.fallible("resume", |world| {
             let stay = world.hosts[self.home].stay(place)?;
             let same = |now: &Writes| mark.is_none_or(|mark| mark == now.digest());
+            let Some(now) = stay.database.filter(same) else {
+                return Ok(false);
+            };
             stay.captured = Captured {
                 after: position,
-                known: stay.database.filter(same),
-                files: Vec::from_iter(stay.database),
+                known: now,
+                files: vec![now],
             };
-            Ok(())
+            Ok(true)
         })
         .await
     }

@@ -43,8 +43,13 @@ impl Status {
         let apps = super::app::show::all(s)?;
         let mut warnings = [warnings(s)?, decisions.warnings.clone()].concat();
         warnings.extend(apps.iter().flat_map(|app| apps::warnings(app)));
+        if !apps.is_empty() {
+            for host in s.list(routes::ListHosts, &[])? {
+                warnings.extend(apps::silence(&host, apps.iter().map(|app| &**app)));
+            }
+        }
         warnings.iter().for_each(|warning| s.out.warn(warning));
-        if clusters.is_empty() {
+        if clusters.is_empty() && apps.is_empty() {
             s.out.say("No cluster is recorded yet.");
             s.out.next("bronzectl cluster add NAME --from-talosctl");
         }

@@ -61,6 +61,17 @@ pub fn warnings(app: &App) -> impl Iterator<Item = String> {
     })
 }
 
+/// Of a host that may have lost its agent while apps are on it. No alert says that.
+pub fn silence<'a>(host: &Host, apps: impl Iterator<Item = &'a App>) -> Option<String> {
+    let there = apps.filter(|app| app.custodian == Some(host.id));
+    let names: Vec<_> = there.map(|app| app.name.as_str()).collect();
+    let silent = !host.live && host.card.is_some() && host.lost_at.is_none();
+    let (name, apps) = (&host.name, names.join(", "));
+    (silent && !names.is_empty()).then(|| {
+        format!("The host {name} is silent, and may not serve {apps}. bronzectl host show {name}")
+    })
+}
+
 pub fn waits_for_approver(moving: &Move) -> bool {
     moving.state == MoveState::Ready && moving.cutover == Some(Cutover::Manual)
 }
@@ -141,7 +152,7 @@ pub const fn step(step: CustodyStep) -> &'static str {
         CustodyStep::Asked => "gave the app its first host",
         CustodyStep::Created => "made its folder",
         CustodyStep::TenureBegun => "began to start it",
-        CustodyStep::TenureOpened => "stored its database and its folder",
+        CustodyStep::TenureOpened => "stores its writes from now on",
         CustodyStep::TenureClosed => "stopped it; every write is stored",
         CustodyStep::GivenUp => "gave it up: it does not start",
         CustodyStep::MoveBegun => "began a move",

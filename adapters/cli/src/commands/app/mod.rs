@@ -261,11 +261,16 @@ fn change_settings(s: &Session, app: &Got<App>, settings: &AppSettings) -> Done 
     let route = routes::ChangeAppSettings::new(app.id);
     let made = write_settings(s, route, settings, settings)?;
     carried_out(s, app, |one| one.settings == Some(made.id))?;
-    let said = format!(
-        "{} has new settings, and is started anew with them.",
-        app.name
-    );
+    let (name, given_up) = (&app.name, app.failed.is_some());
+    let then = match given_up {
+        true => "starts with them once it is cleared",
+        false => "is started anew with them",
+    };
+    let said = format!("{name} has new settings, and {then}.");
     s.out.done(&made.raw, said);
+    if given_up {
+        s.out.next(format!("bronzectl app clear {name}"));
+    }
     Ok(())
 }
 

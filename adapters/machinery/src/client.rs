@@ -149,6 +149,15 @@ impl MachineryRenderer {
     }
 }
 
+fn composing(base: &Plaintext, fragments: &[Plaintext], validate_in: wire::Mode) -> Act {
+    let patches = fragments.iter().map(|one| one.expose().to_owned());
+    Act::Compose(wire::Compose {
+        base: base.expose().to_owned(),
+        patches: patches.collect(),
+        validate_in: validate_in.into(),
+    })
+}
+
 impl Renderer for MachineryRenderer {
     fn of(&self, minor: Contract) -> Option<Self> {
         Some(MachineryRenderer {
@@ -224,14 +233,24 @@ impl Renderer for MachineryRenderer {
         base: &Plaintext,
         fragments: &[Plaintext],
     ) -> Result<Plaintext, RenderError> {
-        self.ask_text(Act::Compose(wire::Compose {
-            base: base.expose().to_owned(),
-            patches: fragments
-                .iter()
-                .map(|fragment| fragment.expose().to_owned())
-                .collect(),
-        }))
-        .await
+        self.ask_text(composing(base, fragments, wire::Mode::Unspecified))
+            .await
+    }
+
+    async fn compose_and_validate(
+        &self,
+        base: &Plaintext,
+        fragments: &[Plaintext],
+        mode: Platform,
+    ) -> Result<(Plaintext, Option<Validation>), RenderError> {
+        let act = composing(base, fragments, convert::mode(mode));
+        match self.ask(act).await? {
+            Outcome::Text(text) => Ok((Plaintext::new(text), None)),
+            Outcome::Validated(wire::Validated { text, verdict }) => {
+                Ok((Plaintext::new(text), verdict.map(convert::validation)))
+            }
+            _ => Err(UNFIT),
+        }
     }
 
     async fn validate(

@@ -26,6 +26,9 @@ pub use confine::Confined;
 pub use normaliser::MachineryNormaliser;
 pub use settings::{Confinement, NormaliserSettings, Settings};
 
+/// Changes with the code that compiles a configuration, the worker's included.
+pub const BUILD: &str = env!("BRONZEWARD_COMPILING");
+
 /// Generated from `proto/renderer.proto`.
 #[allow(rust_2018_idioms, clippy::all)]
 pub(crate) mod wire {

@@ -24,7 +24,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
 use tokio::process::{Child, ChildStderr, Command};
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
+use tokio::time::{Instant, MissedTickBehavior, interval_at, sleep_until};
 use zeroize::Zeroizing;
 
 use crate::confine::Cage;
@@ -152,7 +152,7 @@ impl Worker {
         let overrun = Instant::now() + deadline;
         let conversation = converse(&mut self.socket, frame);
         tokio::pin!(conversation);
-        let mut tick = interval(TICK);
+        let mut tick = interval_at(Instant::now() + TICK, TICK);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             // Biased: an answer that is there counts, however late it is looked at.

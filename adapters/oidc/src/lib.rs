@@ -39,6 +39,17 @@ const BURST: i64 = 4;
 /// The time after which one more is allowed.
 const REFILL: Span = Span::seconds(15);
 
+/// The issuer and subject that a token names, whoever has made it. Nothing is checked but that a
+/// database can take them.
+pub fn named(token: &str) -> Option<(String, String)> {
+    let parsed = jwt::Token::parse(token).ok()?;
+    let claim = |name: &str| {
+        let text = parsed.claims().get(name)?.as_str()?;
+        (!text.contains('\0')).then(|| text.to_owned())
+    };
+    claim("iss").zip(claim("sub"))
+}
+
 /// The identity provider: verifies tokens against its keys, which are fetched at the
 /// first token, kept, and fetched again as they age or when a token names a new one.
 pub struct Provider<R: Rules = Enforced> {

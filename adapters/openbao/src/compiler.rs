@@ -43,7 +43,10 @@ impl CompilerSecrets for Compiler {
         kv::generation(&self.transport, path, version).await
     }
 
-    async fn encrypt_artifact(&self, configuration: &Plaintext) -> Result<Ciphertext, Failure> {
-        transit::encrypt(&self.transport, &self.artifact, configuration).await
+    async fn encrypt_artifacts(
+        &self,
+        configurations: &[Plaintext],
+    ) -> Result<Vec<Ciphertext>, Failure> {
+        transit::encrypt_all(&self.transport, &self.artifact, configurations).await
     }
 }

@@ -65,9 +65,82 @@ pub(crate) async fn encrypt(
         .post("encrypt", &path, &body, encoded.len() + FRAME)
         .await?;
     let answer: EncryptAnswer = data(&reply)?;
-    Ciphertext::parse(&answer.ciphertext)
-        .filter(|ciphertext| ciphertext.key_version() == answer.key_version)
+    ciphertext(&answer.ciphertext, answer.key_version)
+}
+
+fn ciphertext(text: &str, key_version: u64) -> Result<Ciphertext, Failure> {
+    Ciphertext::parse(text)
+        .filter(|ciphertext| ciphertext.key_version() == key_version)
         .ok_or(Failure::Unreadable)
+}
+
+#[derive(Serialize)]
+struct EncryptBatch<'a> {
+    batch_input: Vec<EncryptRequest<'a>>,
+}
+
+#[derive(Deserialize)]
+struct EncryptBatchAnswer {
+    batch_results: Vec<EncryptResult>,
+}
+
+#[derive(Deserialize)]
+struct EncryptResult {
+    ciphertext: Option<String>,
+    key_version: Option<u64>,
+    error: Option<String>,
+}
+
+/// Many texts in as few requests as the provider takes. One that is too large stops all before
+/// anything is sent.
+pub(crate) async fn encrypt_all(
+    transport: &Transport,
+    key: &KeyName,
+    plaintexts: &[Plaintext],
+) -> Result<Vec<Ciphertext>, Failure> {
+    if plaintexts
+        .iter()
+        .any(|text| text.expose().len() > PLAINTEXT_LIMIT)
+    {
+        return Err(Failure::TooLarge);
+    }
+    let mut made = Vec::with_capacity(plaintexts.len());
+    let mut rest = plaintexts;
+    while !rest.is_empty() {
+        let (batch, later) = rest.split_at(batch_length(rest));
+        made.extend(encrypt_batch(transport, key, batch).await?);
+        rest = later;
+    }
+    Ok(made)
+}
+
+async fn encrypt_batch(
+    transport: &Transport,
+    key: &KeyName,
+    inputs: &[Plaintext],
+) -> Result<Vec<Ciphertext>, Failure> {
+    let encoded: Vec<Zeroizing<String>> = inputs.iter().map(|i| encoded(i.expose())).collect();
+    let size = encoded.iter().map(|text| text.len() + FRAME).sum::<usize>() + FRAME;
+    let items = encoded.iter().map(|plaintext| EncryptRequest { plaintext });
+    let body = EncryptBatch {
+        batch_input: items.collect(),
+    };
+    let path = transport.transit(format_args!("encrypt/{}", key.as_str()));
+    let reply = transport.post("encrypt", &path, &body, size).await?;
+    let answer: EncryptBatchAnswer = data(&reply)?;
+    if answer.batch_results.len() != inputs.len() {
+        return Err(Failure::Unreadable);
+    }
+    let results = answer.batch_results.iter();
+    results
+        .map(
+            |result| match (&result.ciphertext, result.key_version, &result.error) {
+                (_, _, Some(_)) => Err(Failure::Refused),
+                (Some(text), Some(version), None) => ciphertext(text, version),
+                _ => Err(Failure::Unreadable),
+            },
+        )
+        .collect()
 }
 
 #[derive(Serialize)]

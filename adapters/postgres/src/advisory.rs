@@ -4,11 +4,13 @@
 //! of a name is a hash: two names that collide wait for each other, which costs time and
 //! decides nothing.
 
+use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::StoreError;
-use diesel::sql_types::{Bool, Integer};
+use diesel::sql_types::{Bool, Integer, Timestamptz};
 use sha2::{Digest, Sha256};
 
 use crate::session::{Session, error};
+use crate::time::Stamp;
 use crate::tx::Transaction;
 
 /// What a lock protects.
@@ -95,6 +97,12 @@ struct Taken {
     taken: bool,
 }
 
+#[derive(diesel::QueryableByName)]
+struct Since {
+    #[diesel(sql_type = Timestamptz)]
+    at: Stamp,
+}
+
 impl Transaction {
     /// Waits for the lock and holds it to the transaction's end.
     pub async fn lock(&mut self, lock: AdvisoryLock, hold: Hold) -> Result<(), StoreError> {
@@ -105,7 +113,39 @@ impl Transaction {
         let query = diesel::sql_query(sql)
             .bind::<Integer, _>(lock.class.number())
             .bind::<Integer, _>(lock.key);
-        self.execute(query).await.map(drop)
+        self.post(query).await
+    }
+
+    /// Takes `first` for itself alone, then `second`. What stands behind FROM is called first.
+    pub(crate) async fn lock_both(
+        &mut self,
+        first: AdvisoryLock,
+        second: AdvisoryLock,
+        hold: Hold,
+    ) -> Result<(), StoreError> {
+        let sql = match hold {
+            Hold::Exclusive => {
+                "SELECT pg_advisory_xact_lock($3, $4) FROM pg_advisory_xact_lock ($1, $2)"
+            }
+            Hold::Shared => {
+                "SELECT pg_advisory_xact_lock_shared($3, $4) FROM pg_advisory_xact_lock ($1, $2)"
+            }
+        };
+        let query = diesel::sql_query(sql)
+            .bind::<Integer, _>(first.class.number())
+            .bind::<Integer, _>(first.key)
+            .bind::<Integer, _>(second.class.number())
+            .bind::<Integer, _>(second.key);
+        self.post(query).await
+    }
+
+    /// Takes the lock for itself alone, and gives the time after the wait.
+    pub(crate) async fn lock_at(&mut self, lock: AdvisoryLock) -> Result<DbTime, StoreError> {
+        let sql = "SELECT clock_timestamp() AS at FROM pg_advisory_xact_lock ($1, $2)";
+        let query = diesel::sql_query(sql)
+            .bind::<Integer, _>(lock.class.number())
+            .bind::<Integer, _>(lock.key);
+        self.one(query).await.map(|row: Since| row.at.0)
     }
 
     /// Takes the lock to the transaction's end if nobody holds it.

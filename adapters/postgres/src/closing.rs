@@ -79,8 +79,9 @@ const DERIVED: &[(&str, &str, &str)] = &[
         "review",
         "SELECT release_id::text AS one, machine_id::text AS other, review_configuration AS text \
          FROM release_machine WHERE review_configuration IS NOT NULL",
-        // What is desired holds the same values, and the next publication brings it back.
-        "UPDATE release_machine SET review_configuration = $3, desired = NULL \
+        // What is desired holds the same values, and the next publication compiles it again.
+        "UPDATE release_machine SET review_configuration = $3, desired = NULL, \
+         inputs_digest = NULL \
          WHERE release_id = $1 AND machine_id = $2",
     ),
     (

@@ -2,8 +2,8 @@
 
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    DraftChange, DraftsOf, EntriesOf, EntryKind, EntryOfDraft, Find, Guard, InsertWith, List,
-    NewDraft, Page, Paged, Save, Set, Written,
+    DraftChange, DraftsOf, EntriesOf, EntriesOfEach, EntryKind, EntryOfDraft, Find, Guard,
+    InsertWith, List, NewDraft, Page, Paged, Save, Set, Written,
 };
 use bronzeward_engine::rows::{DraftRow, DraftStateRow};
 use bronzeward_words::id::{DraftId, ReleaseId};
@@ -13,7 +13,7 @@ use crate::convert::Out;
 use crate::page::begin;
 use crate::schema::{draft, draft_entry};
 use crate::store::{Access, PgRows, PgTx};
-use crate::stored::raw::Encode;
+use crate::stored::raw::{Encode, raws};
 use crate::stored::spelling::{spelled, texts};
 use crate::stored::{Assigned, Stored, changes, insert, narrow, save, stored, values};
 
@@ -67,6 +67,16 @@ impl<M: Access> Find<EntriesOf, EntryOfDraft> for PgRows<M> {
     }
 }
 
+impl<M: Access> Find<EntriesOfEach, (DraftId, EntryOfDraft)> for PgRows<M> {
+    async fn find(&mut self, of: &EntriesOfEach) -> Out<Vec<(DraftId, EntryOfDraft)>> {
+        let own = draft_entry::table.filter(draft_entry::draft_id.eq_any(raws(&of.0)));
+        let own = own.select((draft_entry::draft_id, EntryOfDraft::COLUMNS));
+        let mut entries: Vec<(DraftId, EntryOfDraft)> = self.rows(own).await?;
+        entries.sort_by(|(x, a), (y, b)| (x, a.kind, &a.subject).cmp(&(y, b.kind, &b.subject)));
+        Ok(entries)
+    }
+}
+
 impl InsertWith<NewDraft, DbTime> for PgTx {
     async fn insert_with(&mut self, new: &NewDraft, at: &DbTime) -> Out<()> {
         insert!(self, draft { [DraftRow]: new.row(*at), epoch: new.epoch })
@@ -86,7 +96,7 @@ impl Set<DraftId, EntryOfDraft> for PgTx {
             ))
             .do_update()
             .set(proposed);
-        self.execute(upsert).await.map(drop)
+        self.post(upsert).await
     }
 }
 

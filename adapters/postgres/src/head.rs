@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::head::{AssignmentAt, AssignmentContent, ProfileContent};
 use bronzeward_engine::ports::store::{
-    AssignmentOf, AssignmentRevisionRow, Find, FragmentRevisionRow, HeadsNamed, HeadsOf,
+    AssignmentOf, AssignmentRevisionRow, BaseText, Find, FragmentRevisionRow, HeadsNamed, HeadsOf,
     ImportBaseRow, List, Page, Paged, ProfileRevisionRow, Read, ReferenceFilter, ReferenceRow,
     RevisionsOf, SourceReads,
 };
@@ -75,6 +75,7 @@ loaded!(FragmentRevisionRow in fragment_revision {
     author: (author_id, author_role),
     created_at,
 });
+loaded!(BaseText in import_base_revision { id, document, declarations: embedded });
 loaded!(ImportBaseRow in import_base_revision {
     id,
     cluster: cluster_id,
@@ -208,6 +209,20 @@ impl<M: Access> Read<ImportBaseRevisionId, ImportBaseRow> for PgRows<M> {
     }
 }
 
+impl<M: Access> Find<BTreeSet<ImportBaseRevisionId>, BaseText> for PgRows<M> {
+    async fn find(&mut self, ids: &BTreeSet<ImportBaseRevisionId>) -> Out<Vec<BaseText>> {
+        let query = import_base_revision::table.filter(import_base_revision::id.eq_any(raws(ids)));
+        let mut rows: Vec<BaseText> = self.rows(query.select(BaseText::COLUMNS)).await?;
+        // The server would sort them with their documents.
+        rows.sort_by_key(|row| row.id);
+        let mut declared = self.declared(raws(ids)).await?;
+        for row in &mut rows {
+            row.declarations.references = declared.remove(row.id.as_str()).unwrap_or_default();
+        }
+        Ok(rows)
+    }
+}
+
 impl<M: Access> Find<BTreeSet<ProfileRevisionId>, ProfileRevisionRow> for PgRows<M> {
     async fn find(&mut self, ids: &BTreeSet<ProfileRevisionId>) -> Out<Vec<ProfileRevisionRow>> {
         let query = profile_revision::table
@@ -220,10 +235,12 @@ impl<M: Access> Find<BTreeSet<ProfileRevisionId>, ProfileRevisionRow> for PgRows
             .filter(of.eq_any(raws(ids)))
             .order(profile_pin::position)
             .select((of, profile_pin::fragment_revision_id));
-        let pins: Vec<(String, FragmentRevisionId)> = self.rows(query).await?;
+        let mut pins: BTreeMap<String, Vec<FragmentRevisionId>> = BTreeMap::new();
+        for (of, pin) in self.rows::<(String, FragmentRevisionId), _>(query).await? {
+            pins.entry(of).or_default().push(pin);
+        }
         let rows = rows.into_iter().map(|(revision, row)| {
-            let own = pins.iter().filter(|(of, _)| *of == revision);
-            let fragments = own.map(|(_, pin)| *pin).collect();
+            let fragments = pins.remove(&revision).unwrap_or_default();
             ProfileRevisionRow::decode((row, ProfileContent { fragments }))
         });
         rows.collect()
@@ -296,7 +313,7 @@ impl<M: Access> Find<ReferenceFilter, ReferenceRow> for PgRows<M> {
             .select(ReferenceRow::COLUMNS)
             .into_boxed();
         let query = match filter {
-            ReferenceFilter::Of(revision) => all.filter(dsl::revision_id.eq(revision.raw())),
+            ReferenceFilter::Of(revisions) => all.filter(dsl::revision_id.eq_any(raws(revisions))),
             ReferenceFilter::Named(cluster, names) => all
                 .filter(dsl::cluster_id.eq(cluster.raw()))
                 .filter(dsl::name.eq_any(raws(names))),

@@ -16,6 +16,7 @@ use diesel::prelude::*;
 use crate::convert::Out;
 use crate::schema::head;
 use crate::store::PgTx;
+use crate::stored::listed::insert_all;
 use crate::stored::raw::Encode;
 use crate::stored::{changes, insert, save};
 
@@ -108,9 +109,9 @@ impl Insert<NewReferences> for PgTx {
     }
 }
 
-impl InsertWith<NewHead, DbTime> for PgTx {
-    async fn insert_with(&mut self, new: &NewHead, at: &DbTime) -> Out<()> {
-        insert!(self, head { [HeadRow]: new.row(*at), kind: new.kind })
+impl InsertWith<Vec<NewHead>, DbTime> for PgTx {
+    async fn insert_with(&mut self, heads: &Vec<NewHead>, at: &DbTime) -> Out<()> {
+        insert_all!(self, head for new in heads => { [HeadRow]: new.row(*at), kind: new.kind })
     }
 }
 

@@ -7,12 +7,14 @@ use bronzeward_engine::ports::store::{
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::OperationKind;
 use bronzeward_words::id::OperationId;
+use diesel::dsl::sql;
 use diesel::prelude::*;
+use diesel::sql_types::{Bool, Text};
 
 use crate::convert::Out;
 use crate::page::begin;
 use crate::plan::HOLDING;
-use crate::schema::{operation, plan};
+use crate::schema::operation;
 use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Decode, Encode, Gather};
 use crate::stored::spelling::texts;
@@ -136,8 +138,12 @@ impl<M: Access> List<OperationFilter, OperationId, OperationRow> for PgRows<M> {
             }
         );
         if let Some(release) = filter.release {
-            let plans = plan::table.filter(plan::release_id.eq(release.raw()));
-            query = query.filter(operation::plan_id.eq_any(plans.select(plan::id.nullable())));
+            // As an array they are looked up one by one. Joined, all operations may be walked.
+            let of_plans =
+                sql::<Bool>("plan_id = ANY (ARRAY(SELECT id FROM plan WHERE release_id = ")
+                    .bind::<Text, _>(release.raw())
+                    .sql("))");
+            query = query.filter(of_plans);
         }
         self.page(begin(query, page, "operation", "created_at"), page)
             .await

@@ -7,8 +7,9 @@
 use crate::schema::{
     accounting, approval, approval_revocation, attempt, automation_token, cluster,
     dependency_effective, dependency_encryption, dependency_reproduction, drift_record,
-    import_base_revision, machine, machine_state, observation, observation_start, operation, plan,
-    plan_state, principal, release, release_machine, response, scope_freeze, use_time_check,
+    import_base_revision, installation_state, machine, machine_state, observation,
+    observation_start, operation, plan, plan_state, principal, release, release_machine, response,
+    scope_freeze, use_time_check,
 };
 
 diesel::allow_tables_to_appear_in_same_query!(
@@ -23,6 +24,7 @@ diesel::allow_tables_to_appear_in_same_query!(
     dependency_reproduction,
     drift_record,
     import_base_revision,
+    installation_state,
     machine,
     machine_state,
     observation,

@@ -11,6 +11,7 @@ pub mod closing;
 mod continuation;
 mod control_plane;
 mod convert;
+mod credential;
 mod dependency;
 mod draft;
 mod drift;

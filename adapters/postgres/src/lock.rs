@@ -12,15 +12,21 @@ macro_rules! load_locked {
     ($transaction:ident, $query:expr, $mode:expr) => {
         $crate::load_locked!($transaction.load, $query, $mode)
     };
-    ($transaction:ident.$load:ident, $query:expr, $mode:expr) => {{
+    ($transaction:ident.ask, $query:expr, $mode:expr) => {
+        $crate::load_locked!(@each $transaction.ask, $query, $mode,)
+    };
+    ($transaction:ident.$load:ident, $query:expr, $mode:expr) => {
+        $crate::load_locked!(@each $transaction.$load, $query, $mode, .await)
+    };
+    (@each $transaction:ident.$load:ident, $query:expr, $mode:expr, $($wait:tt)*) => {{
         use ::bronzeward_engine::ports::store::LockMode;
         use ::diesel::QueryDsl as _;
         match $mode {
-            Some(LockMode::KeyShare) => $transaction.$load($query.for_key_share()).await,
-            Some(LockMode::Share) => $transaction.$load($query.for_share()).await,
-            Some(LockMode::NoKeyUpdate) => $transaction.$load($query.for_no_key_update()).await,
-            Some(LockMode::Update) => $transaction.$load($query.for_update()).await,
-            None => $transaction.$load($query).await,
+            Some(LockMode::KeyShare) => $transaction.$load($query.for_key_share())$($wait)*,
+            Some(LockMode::Share) => $transaction.$load($query.for_share())$($wait)*,
+            Some(LockMode::NoKeyUpdate) => $transaction.$load($query.for_no_key_update())$($wait)*,
+            Some(LockMode::Update) => $transaction.$load($query.for_update())$($wait)*,
+            None => $transaction.$load($query)$($wait)*,
         }
     }};
 }

@@ -12,7 +12,9 @@ use bronzeward_core::recovery::Installation;
 use bronzeward_core::release::StatusRow;
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{Lock, LockMode, Locks, RequestReads, Select, runs};
+use bronzeward_engine::ports::store::{
+    IdempotencyRecord, Lock, LockMode, Locks, Read, RequestKey, RequestReads, Select, runs,
+};
 use bronzeward_engine::rows::{
     ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
 };
@@ -77,27 +79,47 @@ impl PgTx {
     }
 }
 
+fn of_key(principal: PrincipalId, key: &IdempotencyKey) -> AdvisoryLock {
+    AdvisoryLock::named(Class::IdempotencyKey, &[principal.as_str(), key.as_str()])
+}
+
+const INSTALLATION: AdvisoryLock = AdvisoryLock::of(Class::Installation);
+
+const fn hold(mode: LockMode) -> Hold {
+    match mode {
+        LockMode::Update => Hold::Exclusive,
+        LockMode::KeyShare | LockMode::Share | LockMode::NoKeyUpdate => Hold::Shared,
+    }
+}
+
 impl Locks for PgTx {
     async fn lock_key(&mut self, principal: PrincipalId, key: &IdempotencyKey) -> Out<()> {
-        let lock = AdvisoryLock::named(
-            Class::IdempotencyKey,
-            &[&principal.to_string(), key.as_str()],
-        );
-        self.tx.lock(lock, Hold::Exclusive).await
+        self.tx.lock(of_key(principal, key), Hold::Exclusive).await
     }
 
     async fn lock_installation(&mut self, mode: Option<LockMode>) -> Out<Installation> {
         if let Some(mode) = mode {
-            let hold = match mode {
-                LockMode::Update => Hold::Exclusive,
-                LockMode::KeyShare | LockMode::Share | LockMode::NoKeyUpdate => Hold::Shared,
-            };
-            self.tx
-                .lock(AdvisoryLock::of(Class::Installation), hold)
-                .await?;
+            self.tx.lock(INSTALLATION, hold(mode)).await?;
         }
         let query = installation_state::table.select(Installation::COLUMNS);
         load_locked!(self.row, query, mode)?.ok_or_else(fault)
+    }
+
+    async fn lock_request(
+        &mut self,
+        key: RequestKey,
+        mode: Option<LockMode>,
+    ) -> Out<(Installation, Option<IdempotencyRecord>)> {
+        let first = of_key(key.0, &key.1);
+        match mode {
+            Some(mode) => self.tx.lock_both(first, INSTALLATION, hold(mode)).await?,
+            None => self.tx.lock(first, Hold::Exclusive).await?,
+        }
+        let query = installation_state::table.select(Installation::COLUMNS);
+        let installation = load_locked!(self.ask, query, mode)?;
+        let record = self.read(key).await?;
+        let installation = self.answer(installation).await?.pop();
+        Ok((installation.ok_or_else(fault)?, record))
     }
 
     async fn lock_machines(
@@ -134,11 +156,27 @@ impl Locks for PgTx {
         &mut self,
         principals: &BTreeMap<PrincipalId, Option<LockMode>>,
     ) -> Out<Vec<PrincipalRow>> {
-        let mut rows = Vec::new();
+        let mut asked = Vec::new();
         for (mode, ids) in runs(principals) {
-            rows.extend(in_order!(self, Principal in principal.id, ids, mode));
+            let rows = principal::table.filter(principal::id.eq_any(raws(ids)));
+            let query = rows.order(principal::id).select(Principal::COLUMNS);
+            asked.push(load_locked!(self.ask, query, mode)?);
         }
-        self.with_tokens(rows).await
+        let mut tokens = self.unrevoked_tokens(raws(principals.keys())).await?;
+        let mut rows = Vec::new();
+        for run in asked {
+            let run: Vec<Principal> = self.answer(run).await?;
+            rows.extend(run.into_iter().map(|principal| PrincipalRow {
+                token: tokens.remove(&principal.id),
+                principal,
+            }));
+        }
+        Ok(rows)
+    }
+
+    async fn hold_principal(&mut self, id: PrincipalId, mode: Option<LockMode>) -> Out<()> {
+        let query = principal::table.find(id.raw()).select(principal::id);
+        load_locked!(self.post, query, mode)
     }
 
     async fn lock_rollout(&mut self, cluster: ClusterId) -> Out<()> {
@@ -177,12 +215,10 @@ impl Locks for PgTx {
     }
 
     async fn lock_acts(&mut self, ordered: bool) -> Out<DbTime> {
-        if ordered {
-            self.tx
-                .lock(AdvisoryLock::of(Class::ActOrder), Hold::Exclusive)
-                .await?;
+        match ordered {
+            true => self.tx.lock_at(AdvisoryLock::of(Class::ActOrder)).await,
+            false => self.clock().await,
         }
-        self.clock().await
     }
 
     async fn began(&mut self) -> Out<DbTime> {

@@ -8,9 +8,9 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::{BaselineRevision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AllClusters, ClusterRow, Desired, EndpointChange, Find, Insert, InsertWith, InventoryReads,
-    LastEndpointChange, List, LockMode, MachineBy, MachineFilter, NewCluster, NewMachine, Page,
-    Paged, Read, ScopeIn, Set,
+    AllClusters, ClusterRow, Desired, EndpointChange, EndpointChangesIn, Find, Insert, InsertWith,
+    InventoryReads, List, LockMode, MachineBy, MachineFilter, NewCluster, NewMachine, Page, Paged,
+    Read, ScopeIn, Set,
 };
 use bronzeward_engine::rows::{AppliedRow, MachineRow, MachineStateRow};
 use bronzeward_words::AppliedSource;
@@ -111,12 +111,13 @@ impl<M: Access> PgRows<M> {
             .filter(machine_state::machine_id.eq_any(ids))
             .order(machine_state::machine_id)
             .select((machine_state::machine_id, MachineStateRow::COLUMNS));
-        let states: Vec<(String, MachineStateRow)> = load_locked!(self.rows, query, mode)?;
+        let states = load_locked!(self.ask, query, mode)?;
         let ids = raws(machines.iter().map(|(_, cluster, _)| cluster));
         let query = cluster::table
             .filter(cluster::id.eq_any(ids))
             .select((cluster::id, cluster::talos_cluster_id));
         let talos: Vec<(String, TalosClusterId)> = self.rows(query).await?;
+        let states: Vec<(String, MachineStateRow)> = self.answer(states).await?;
         let (mut states, talos) = (BTreeMap::from_iter(states), BTreeMap::from_iter(talos));
         let rows = machines.into_iter().map(|(id, cluster, row)| {
             let talos = talos.get(&cluster).ok_or_else(fault)?;
@@ -197,12 +198,19 @@ impl<M: Access> List<MachineFilter, MachineId, MachineRow> for PgRows<M> {
     }
 }
 
-impl<M: Access> Read<LastEndpointChange, TimelineRevision> for PgRows<M> {
-    async fn read(&mut self, of: LastEndpointChange) -> Out<Option<TimelineRevision>> {
+impl<M: Access> Find<EndpointChangesIn, (MachineId, TimelineRevision)> for PgRows<M> {
+    async fn find(&mut self, of: &EndpointChangesIn) -> Out<Vec<(MachineId, TimelineRevision)>> {
+        use diesel::sql_types::{Bool, Text};
         use machine_endpoint_change::dsl;
-        let own = dsl::machine_endpoint_change.filter(dsl::machine_id.eq(of.0.raw()));
-        let last = own.order(dsl::revision.desc()).limit(1);
-        self.row(last.select(dsl::revision)).await
+        let own =
+            diesel::dsl::sql::<Bool>("machine_id IN (SELECT id FROM machine WHERE cluster_id = ")
+                .bind::<Text, _>(of.0.raw())
+                .sql(")");
+        let columns = (dsl::machine_id, dsl::revision);
+        let query = dsl::machine_endpoint_change.filter(own).select(columns);
+        let mut changes: Vec<(MachineId, TimelineRevision)> = self.rows(query).await?;
+        changes.sort();
+        Ok(changes)
     }
 }
 

@@ -35,6 +35,18 @@ const PUBLISHED: [u8; 32] = [
     0x71, 0x0a, 0x70, 0x06, 0x3f, 0x36, 0x08, 0xe7, 0x25, 0xcc, 0xe2, 0xdf, 0xc3, 0x99, 0x4e, 0xf6,
 ];
 
+/// A file that databases hold under its own checksum.
+macro_rules! migration {
+    ($version:literal, $number:literal, $name:literal) => {
+        Migration {
+            version: $version,
+            name: $name,
+            sql: include_str!(concat!("../../../migrations/", $number, "_", $name, ".sql")),
+            published: None,
+        }
+    };
+}
+
 /// The binary's migrations, in order.
 pub const MIGRATIONS: &[Migration] = &[
     Migration {
@@ -43,96 +55,23 @@ pub const MIGRATIONS: &[Migration] = &[
         sql: include_str!("../../../migrations/0001_schema.sql"),
         published: Some(PUBLISHED),
     },
-    Migration {
-        version: 2,
-        name: "real_use",
-        sql: include_str!("../../../migrations/0002_real_use.sql"),
-        published: None,
-    },
-    Migration {
-        version: 3,
-        name: "list_indexes",
-        sql: include_str!("../../../migrations/0003_list_indexes.sql"),
-        published: None,
-    },
-    Migration {
-        version: 4,
-        name: "release_records",
-        sql: include_str!("../../../migrations/0004_release_records.sql"),
-        published: None,
-    },
-    Migration {
-        version: 5,
-        name: "comments",
-        sql: include_str!("../../../migrations/0005_comments.sql"),
-        published: None,
-    },
-    Migration {
-        version: 6,
-        name: "talos_versions",
-        sql: include_str!("../../../migrations/0006_talos_versions.sql"),
-        published: None,
-    },
-    Migration {
-        version: 7,
-        name: "talos_access",
-        sql: include_str!("../../../migrations/0007_talos_access.sql"),
-        published: None,
-    },
-    Migration {
-        version: 8,
-        name: "machine_names",
-        sql: include_str!("../../../migrations/0008_machine_names.sql"),
-        published: None,
-    },
-    Migration {
-        version: 9,
-        name: "drift_causes",
-        sql: include_str!("../../../migrations/0009_drift_causes.sql"),
-        published: None,
-    },
-    Migration {
-        version: 10,
-        name: "control_planes_and_modes",
-        sql: include_str!("../../../migrations/0010_control_planes_and_modes.sql"),
-        published: None,
-    },
-    Migration {
-        version: 11,
-        name: "forwarding",
-        sql: include_str!("../../../migrations/0011_forwarding.sql"),
-        published: None,
-    },
-    Migration {
-        version: 12,
-        name: "failures_of_any_plan",
-        sql: include_str!("../../../migrations/0012_failures_of_any_plan.sql"),
-        published: None,
-    },
-    Migration {
-        version: 13,
-        name: "previews",
-        sql: include_str!("../../../migrations/0013_previews.sql"),
-        published: None,
-    },
-    Migration {
-        version: 14,
-        name: "observed_state",
-        sql: include_str!("../../../migrations/0014_observed_state.sql"),
-        published: None,
-    },
-    Migration {
-        version: 15,
-        name: "desired_values",
-        sql: include_str!("../../../migrations/0015_desired_values.sql"),
-        published: None,
-    },
-    Migration {
-        version: 16,
-        name: "apps",
-        sql: include_str!("../../../migrations/0016_apps.sql"),
-        published: None,
-    },
+    migration!(2, "0002", "real_use"),
+    migration!(3, "0003", "list_indexes"),
+    migration!(4, "0004", "release_records"),
+    migration!(5, "0005", "comments"),
+    migration!(6, "0006", "talos_versions"),
+    migration!(7, "0007", "talos_access"),
+    migration!(8, "0008", "machine_names"),
+    migration!(9, "0009", "drift_causes"),
+    migration!(10, "0010", "control_planes_and_modes"),
+    migration!(11, "0011", "forwarding"),
+    migration!(12, "0012", "failures_of_any_plan"),
+    migration!(13, "0013", "previews"),
+    migration!(14, "0014", "observed_state"),
+    migration!(15, "0015", "desired_values"),
+    migration!(16, "0016", "apps"),
+    migration!(17, "0017", "reuse"),
+    migration!(18, "0018", "page_indexes"),
 ];
 
 impl Migration {

@@ -13,22 +13,23 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::node_observation::unread;
 use bronzeward_engine::ports::store::{
-    DriftRead, Find, Insert, LastObservation, List, ObservationReads, ObservationsOf,
-    ObservedAfter, Page, Paged, Read,
+    DriftRead, Find, Insert, LastConfigurations, LastObservation, List, ObservationReads,
+    ObservationsOf, ObservedAfter, Page, Paged, Read,
 };
 use bronzeward_words::Purpose;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ClusterId, ObservationId};
 use diesel::prelude::*;
-use diesel::sql_types::{BigInt, Bool, Text, Timestamptz};
+use diesel::sql_types::{Array, BigInt, Bool, Text, Timestamptz};
 
 use crate::convert::{Out, fault, id};
 use crate::page::begin;
 use crate::schema::{observation, observation_start};
 use crate::store::{Access, PgRows, PgTx};
-use crate::stored::raw::{Decode, Encode};
+use crate::stored::listed::insert_all;
+use crate::stored::raw::{Decode, Encode, raws};
 use crate::stored::spelling::{spelled, texts};
-use crate::stored::{Loaded, Stored, insert, loaded, stored};
+use crate::stored::{Loaded, Stored, loaded, stored};
 use crate::text_difference::DifferenceColumns;
 use crate::time::Stamp;
 
@@ -193,14 +194,24 @@ struct DriftReadRecord {
     last: Stamp,
 }
 
-/// The completed observations whose beginning has this value.
+/// One probe of the beginnings' index for each machine of the list that follows.
+const LAST_CONFIGURATIONS: &str = "
+    observation_start.id = ANY(ARRAY(
+        SELECT (SELECT s.id::text FROM observation_start s JOIN observation o ON o.id = s.id
+                 WHERE s.machine_id = m.id AND o.configuration_digest IS NOT NULL
+                 ORDER BY s.basis DESC LIMIT 1)
+          FROM unnest(";
+
+/// The completed observations, or those whose beginning has this value.
 macro_rules! observations {
-    ($column:ident = $value:expr) => {
+    () => {
         observation_start::table
             .inner_join(observation::table.on(observation::id.eq(observation_start::id)))
             .select((Started::COLUMNS, Controller::COLUMNS, Completed::COLUMNS))
             .into_boxed()
-            .filter(observation_start::$column.eq($value.raw()))
+    };
+    ($column:ident = $value:expr) => {
+        observations!().filter(observation_start::$column.eq($value.raw()))
     };
 }
 
@@ -245,6 +256,15 @@ impl<M: Access> Read<LastObservation, Observation> for PgRows<M> {
     }
 }
 
+impl<M: Access> Find<LastConfigurations, Observation> for PgRows<M> {
+    async fn find(&mut self, of: &LastConfigurations) -> Out<Vec<Observation>> {
+        let last = diesel::dsl::sql::<Bool>(LAST_CONFIGURATIONS)
+            .bind::<Array<Text>, _>(raws(&of.0))
+            .sql(") AS m(id)))");
+        self.rows(observations!().filter(last)).await
+    }
+}
+
 impl<M: Access> ObservationReads for PgRows<M> {
     async fn drift_reads(&mut self, before: DbTime, limit: u16) -> Out<Vec<DriftRead>> {
         let query = diesel::sql_query(DRIFT_READS)
@@ -268,9 +288,9 @@ impl<M: Access> ObservationReads for PgRows<M> {
     }
 }
 
-impl Insert<Started> for PgTx {
-    async fn insert(&mut self, new: &Started) -> Out<()> {
-        insert!(self, observation_start {
+impl Insert<Vec<Started>> for PgTx {
+    async fn insert(&mut self, all: &Vec<Started>) -> Out<()> {
+        insert_all!(self, observation_start for new in all => {
             [Started]: *new,
             controller: new.controller.owner,
             epoch: new.controller.epoch,
@@ -278,15 +298,15 @@ impl Insert<Started> for PgTx {
     }
 }
 
-impl Insert<Observation> for PgTx {
-    async fn insert(&mut self, new: &Observation) -> Out<()> {
+impl Completed {
+    fn of(new: &Observation) -> Self {
         let values = &new.values;
         let identity = values.identity.value();
         let causes = unread(values)
             .into_iter()
             .map(|(what, cause)| (what, cause.as_str()).raw())
             .collect();
-        let own = Completed {
+        Self {
             revision: new.revision,
             at: new.at,
             access: values.access.value().cloned(),
@@ -300,11 +320,16 @@ impl Insert<Observation> for PgTx {
             saved: values.saved.value().copied(),
             etcd: values.etcd.value().cloned(),
             unread: causes,
-        };
-        insert!(self, observation {
+        }
+    }
+}
+
+impl Insert<Vec<Observation>> for PgTx {
+    async fn insert(&mut self, all: &Vec<Observation>) -> Out<()> {
+        insert_all!(self, observation for new in all => {
             id: new.started.id,
             machine_id: new.started.machine,
-            [Completed]: own,
+            [Completed]: Completed::of(new),
         })
     }
 }

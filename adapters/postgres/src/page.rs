@@ -12,6 +12,8 @@ use diesel::query_dsl::methods::{FilterDsl, OrderDsl};
 use diesel::result::QueryResult;
 use diesel::sql_types::{Bool, Text};
 
+use crate::session::statement::BY_VALUES;
+
 /// The rows of a boxed query on `table` from behind the one that the page begins after, in the
 /// page's order; how many is the caller's to say. `time` is the column that the order of time
 /// goes by: a time, or a number that rises with it.
@@ -102,7 +104,10 @@ impl QueryFragment<Pg> for Sorted {
             Order::Own | Order::Oldest => "",
             Order::Newest => " DESC",
         };
-        places.write(&mut out, places.table, way)
+        places.write(&mut out, places.table, way)?;
+        // Which index serves a filter depends on how rare its value is.
+        out.push_sql(BY_VALUES);
+        Ok(())
     }
 }
 

@@ -11,7 +11,9 @@ use bronzeward_engine::ports::store::{
 use bronzeward_words::CallerKind;
 use bronzeward_words::canonical::DigestKey;
 use bronzeward_words::id::ActId;
+use diesel::dsl::sql;
 use diesel::prelude::*;
+use diesel::sql_types::{Bool, Timestamptz};
 
 use crate::convert::{Out, fault};
 use crate::page::begin;
@@ -90,7 +92,11 @@ impl<M: Access> List<ActFilter, ActId, ActRow> for PgRows<M> {
             }
         );
         if let Some(since) = filter.since {
-            query = query.filter(act::at.ge(since.raw()));
+            // Spares the walk over all earlier acts: see the index `act_block_at`.
+            let from = sql::<Bool>("act.seq >= 4096 * (SELECT seq / 4096 FROM act WHERE at >= ")
+                .bind::<Timestamptz, _>(since.raw())
+                .sql(" ORDER BY 1 LIMIT 1)");
+            query = query.filter(act::at.ge(since.raw())).filter(from);
         }
         // An act's number is given under the lock that orders acts, as its time is.
         self.page(begin(query, &page.by_time(), "act", "seq"), page)

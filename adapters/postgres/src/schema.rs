@@ -1145,6 +1145,7 @@ diesel::table! {
         kubernetes_version -> Nullable<Text>,
         observed -> Bool,
         desired -> Nullable<Text>,
+        inputs_digest -> Nullable<Bytea>,
     }
 }
 

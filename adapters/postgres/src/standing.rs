@@ -47,6 +47,14 @@ const UNSEEN: &str = "\
      WHERE o.talos_cluster_id IS NULL
         OR o.configuration_digest IS NULL AND o.unread->>'configuration' <> 'not-asked'";
 
+/// The same way to each machine's latest reading of a configuration, up to the list of machines.
+const LATEST_CONFIGURATIONS: &str = "\
+    observation_start.id = ANY (ARRAY (
+        SELECT (SELECT s.id::text FROM observation_start s JOIN observation o ON o.id = s.id
+                 WHERE s.machine_id = m.id AND o.configuration_digest IS NOT NULL
+                 ORDER BY s.basis DESC LIMIT 1)
+          FROM unnest(";
+
 #[derive(QueryableByName)]
 struct UnseenRecord {
     #[diesel(sql_type = Text)]
@@ -83,15 +91,12 @@ impl<M: Access> StandingReads for PgRows<M> {
             standing.artifacts.insert(release, artifact);
         }
 
+        let latest = diesel::dsl::sql::<Bool>(LATEST_CONFIGURATIONS)
+            .bind::<Array<Text>, _>(of.clone())
+            .sql(") AS m(id)))");
         let query = observation_start::table
             .inner_join(observation::table.on(observation::id.eq(observation_start::id)))
-            .filter(observation_start::machine_id.eq_any(of.clone()))
-            .filter(observation::configuration_digest.is_not_null())
-            .distinct_on(observation_start::machine_id)
-            .order((
-                observation_start::machine_id,
-                observation_start::basis.desc(),
-            ))
+            .filter(latest)
             .select((
                 observation_start::machine_id,
                 (

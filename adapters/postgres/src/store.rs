@@ -2,16 +2,20 @@
 
 use std::marker::PhantomData;
 
+use bronzeward_core::principal::Principal;
+use bronzeward_core::principal::token::Token;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    Snapshot, Store, StoreError, StoreReads, StoreTx, StoreWrites,
+    Moment, Snapshot, Store, StoreError, StoreReads, StoreTx, StoreWrites,
 };
-
-use diesel_async::AsyncPgConnection;
-use diesel_async::methods::{ExecuteDsl, LoadQuery};
+use bronzeward_words::id::TokenId;
+use diesel::pg::Pg;
+use diesel::query_builder::QueryFragment;
 use futures::future::BoxFuture;
 
+use crate::convert::{Out, fault};
 use crate::session::Pool;
+use crate::session::statement::Load;
 use crate::time::{Stamp, clock_timestamp};
 use crate::tx::{Mode, Transaction};
 
@@ -37,44 +41,36 @@ pub struct PgRows<M> {
 pub type PgTx = PgRows<Writing>;
 pub type PgSnapshot = PgRows<Reading>;
 
-/// Statements as boxed futures: a query's type holds borrowed text, and a future that keeps
-/// such a type over an await cannot be shown to be Send where the store port asks for it.
+/// The statements of [`Transaction`].
 impl<M: Access> PgRows<M> {
-    pub(crate) fn load<'a, U, Q>(
-        &'a mut self,
+    pub(crate) fn load<U: Send + 'static, Q: Load<U>>(
+        &mut self,
         query: Q,
-    ) -> BoxFuture<'a, Result<Vec<U>, StoreError>>
-    where
-        U: Send + 'a,
-        Q: LoadQuery<'a, AsyncPgConnection, U> + Send + 'a,
-    {
-        Box::pin(self.tx.load(query))
+    ) -> BoxFuture<'_, Out<Vec<U>>> {
+        self.tx.load(query)
     }
 
-    pub(crate) fn optional<'a, U, Q>(
-        &'a mut self,
+    pub(crate) fn optional<U: Send + 'static, Q: Load<U>>(
+        &mut self,
         query: Q,
-    ) -> BoxFuture<'a, Result<Option<U>, StoreError>>
-    where
-        U: Send + 'a,
-        Q: LoadQuery<'a, AsyncPgConnection, U> + Send + 'a,
-    {
-        Box::pin(self.tx.optional(query))
+    ) -> BoxFuture<'_, Out<Option<U>>> {
+        self.tx.optional(query)
     }
 
-    pub(crate) fn one<'a, U, Q>(&'a mut self, query: Q) -> BoxFuture<'a, Result<U, StoreError>>
-    where
-        U: Send + 'a,
-        Q: LoadQuery<'a, AsyncPgConnection, U> + Send + 'a,
-    {
-        Box::pin(self.tx.one(query))
+    pub(crate) fn one<U: Send + 'static, Q: Load<U>>(&mut self, query: Q) -> BoxFuture<'_, Out<U>> {
+        self.tx.one(query)
     }
 
-    pub(crate) fn execute<'a, Q>(&'a mut self, query: Q) -> BoxFuture<'a, Result<usize, StoreError>>
-    where
-        Q: ExecuteDsl<AsyncPgConnection> + Send + 'a,
-    {
-        Box::pin(self.tx.execute(query))
+    pub(crate) fn execute(&mut self, query: impl QueryFragment<Pg>) -> BoxFuture<'_, Out<usize>> {
+        self.tx.execute(query)
+    }
+
+    pub(crate) fn post(&mut self, query: impl QueryFragment<Pg>) -> BoxFuture<'_, Out<()>> {
+        self.tx.post(query)
+    }
+
+    pub(crate) fn post_one(&mut self, query: impl QueryFragment<Pg>) -> BoxFuture<'_, Out<()>> {
+        self.tx.post_one(query)
     }
 }
 
@@ -110,14 +106,28 @@ impl Store for PgStore {
         self.pool.begin(Mode::Write).await.map(PgRows::on)
     }
 
+    async fn begin_deferring(&self) -> Result<PgTx, StoreError> {
+        self.pool.begin_deferring(Mode::Write).await.map(PgRows::on)
+    }
+
     async fn snapshot(&self) -> Result<PgSnapshot, StoreError> {
-        self.pool.begin(Mode::Snapshot).await.map(PgRows::on)
+        let begun = self.pool.begin_deferring(Mode::Snapshot).await;
+        begun.map(PgRows::on)
     }
 
     async fn clock(&self) -> Result<DbTime, StoreError> {
         let query = diesel::select(clock_timestamp());
-        let read: BoxFuture<'_, Result<Stamp, StoreError>> = Box::pin(self.pool.read_one(query));
-        Ok(read.await?.0)
+        let read: BoxFuture<'_, Out<Vec<Stamp>>> = Box::pin(self.pool.read_alone(query));
+        Ok(read.await?.pop().ok_or_else(fault)?.0)
+    }
+
+    async fn person(&self, issuer: &str, subject: &str) -> Out<(Option<Principal>, Moment)> {
+        let mut rows = self.pool.person(issuer, subject).await?;
+        rows.pop().ok_or_else(fault)
+    }
+
+    async fn bearer(&self, token: TokenId) -> Out<Option<(Token, Principal, Moment)>> {
+        Ok(self.pool.bearer(token).await?.pop())
     }
 }
 
@@ -126,6 +136,10 @@ impl<M: Access> StoreReads for PgRows<M> {}
 impl StoreWrites for PgTx {}
 
 impl StoreTx for PgTx {
+    async fn settle(&mut self) -> Result<(), StoreError> {
+        self.tx.settle().await
+    }
+
     async fn commit(self) -> Result<(), StoreError> {
         self.tx.commit().await
     }

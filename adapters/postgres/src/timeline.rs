@@ -1,5 +1,7 @@
 //! Timeline entries and events.
 
+use std::collections::BTreeMap;
+
 use bronzeward_core::fence::Owner;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_engine::ports::store::{
@@ -14,9 +16,10 @@ use crate::convert::Out;
 use crate::schema::{machine, operation, timeline_event};
 use crate::store::{Access, PgRows, PgTx};
 use crate::stored::Loaded;
-use crate::stored::raw::Decode;
+use crate::stored::listed::insert_all;
+use crate::stored::raw::{Decode, raws};
 use crate::stored::spelling::texts;
-use crate::stored::{Stored, insert, stored};
+use crate::stored::{Stored, stored};
 
 texts!(EventKind);
 
@@ -132,16 +135,10 @@ impl<M: Access> List<EventsOf, i64, EntryRow> for PgRows<M> {
 }
 
 impl PgTx {
-    async fn insert_entry(
-        &mut self,
-        of: Option<MachineId>,
-        number: i64,
-        entry: &NewEntry,
-    ) -> Out<()> {
-        let row = EntryRow::of(TimelineRevision(number), entry);
-        insert!(self, timeline_event {
+    async fn insert_entries(&mut self, rows: &[(Option<MachineId>, EntryRow)]) -> Out<()> {
+        insert_all!(self, timeline_event for (of, row) in rows => {
             machine_id: of,
-            [EntryRow]: row,
+            [EntryRow]: *row,
             controller: row.controller.as_ref().map(|by| &by.owner),
             owner_gen: row.controller.as_ref().and_then(|by| by.generation),
         })
@@ -149,13 +146,28 @@ impl PgTx {
 }
 
 impl TimelineWrites for PgTx {
-    async fn append_entry(&mut self, of: MachineId, entry: &NewEntry) -> Out<TimelineRevision> {
-        let next = diesel::update(machine::table.find(of.to_string()))
+    async fn append_entries(
+        &mut self,
+        entries: &BTreeMap<MachineId, NewEntry>,
+    ) -> Out<BTreeMap<MachineId, TimelineRevision>> {
+        self.plan_for(entries.len()).await?;
+        let next = diesel::update(machine::table.filter(machine::id.eq_any(raws(entries.keys()))))
             .set(machine::revision_counter.eq(machine::revision_counter + 1))
-            .returning(machine::revision_counter);
-        let number: i64 = self.one(next).await?;
-        self.insert_entry(Some(of), number, entry).await?;
-        Ok(TimelineRevision(number))
+            .returning((machine::id, machine::revision_counter));
+        let numbers: Vec<(String, i64)> = self.load(next).await?;
+        let mut revisions = BTreeMap::new();
+        for (of, number) in numbers {
+            revisions.insert(MachineId::decode(of)?, TimelineRevision(number));
+        }
+        let mut rows = Vec::with_capacity(entries.len());
+        for (of, entry) in entries {
+            let Some(revision) = revisions.get(of) else {
+                return Err(self.tx.fault("an entry of a machine that is not there"));
+            };
+            rows.push((Some(*of), EntryRow::of(*revision, entry)));
+        }
+        self.insert_entries(&rows).await?;
+        Ok(revisions)
     }
 
     async fn append_event(&mut self, of: OperationId, entry: &NewEntry) -> Out<i64> {
@@ -167,7 +179,8 @@ impl TimelineWrites for PgTx {
             operation: Some(of),
             ..entry.clone()
         };
-        self.insert_entry(None, number, &entry).await?;
+        let row = EntryRow::of(TimelineRevision(number), &entry);
+        self.insert_entries(&[(None, row)]).await?;
         Ok(number)
     }
 }

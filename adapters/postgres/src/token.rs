@@ -8,7 +8,6 @@ use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
     AllTokens, Find, Guard, InsertWith, ListedToken, Read, RevokedAt, Save, TokenReads, Written,
 };
-use bronzeward_engine::rows::PrincipalRow;
 use bronzeward_words::id::{PrincipalId, TokenId};
 use diesel::prelude::*;
 
@@ -16,7 +15,7 @@ use crate::convert::{Out, fault};
 use crate::guard::{predicate, written};
 use crate::schema::{automation_token, principal};
 use crate::store::{Access, PgRows, PgTx};
-use crate::stored::raw::{Encode, raws};
+use crate::stored::raw::Encode;
 use crate::stored::spelling::spelled;
 use crate::stored::{Stored, insert, stored};
 
@@ -34,20 +33,17 @@ stored!(Token in automation_token {
     revoked_at,
 });
 impl PgTx {
-    /// Each principal with its unrevoked token, in the order given.
-    pub(crate) async fn with_tokens(&mut self, of: Vec<Principal>) -> Out<Vec<PrincipalRow>> {
-        let ids = raws(of.iter().map(|principal| principal.id));
+    /// Of those of these principals that have one.
+    pub(crate) async fn unrevoked_tokens(
+        &mut self,
+        ids: Vec<String>,
+    ) -> Out<BTreeMap<PrincipalId, TokenId>> {
         let query = automation_token::table
             .filter(automation_token::principal_id.eq_any(ids))
             .filter(automation_token::revoked_at.is_null())
             .select((automation_token::principal_id, automation_token::id));
         let tokens: Vec<(PrincipalId, TokenId)> = self.rows(query).await?;
-        let mut tokens = BTreeMap::from_iter(tokens);
-        let rows = of.into_iter().map(|principal| PrincipalRow {
-            token: tokens.remove(&principal.id),
-            principal,
-        });
-        Ok(rows.collect())
+        Ok(BTreeMap::from_iter(tokens))
     }
 }
 

@@ -6,13 +6,16 @@
 //! transaction dropped open takes its connection out of the pool: it would go back with its
 //! locks.
 
-use std::time::Duration;
+mod statements;
 
 use bronzeward_engine::ports::store::StoreError;
-use diesel_async::methods::{ExecuteDsl, LoadQuery};
-use diesel_async::{AsyncPgConnection, RunQueryDsl, SimpleAsyncConnection};
 
+use crate::session::exchange::{Stopped, within};
+use crate::session::statement::{Load, Statement};
 use crate::session::{Place, Pool, Pooled, Session, error};
+
+pub use statements::Asked;
+use statements::Wanted;
 
 /// How a transaction begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -85,6 +88,12 @@ pub struct Transaction {
     /// None once it ended.
     holder: Option<Holder>,
     progress: Progress,
+    /// Its BEGIN, until that is sent.
+    beginning: Option<Mode>,
+    /// What goes out with the next statement whose answer somebody waits for.
+    unsent: Vec<(Statement, Wanted)>,
+    /// Whether a statement whose answer nobody needs stays unsent until then.
+    deferring: bool,
 }
 
 impl Pool {
@@ -93,27 +102,30 @@ impl Pool {
         Transaction::begin(Holder::Pooled(Box::new(self.session().await?)), mode).await
     }
 
-    /// One row of one statement that is a transaction by itself: BEGIN and its end would be
-    /// two more answers to wait for. A read that failed or was dropped half-way ends the
-    /// session, as it does in a longer transaction.
-    pub(crate) async fn read_one<'q, U, Q>(&self, query: Q) -> Result<U, StoreError>
-    where
-        U: Send + 'q,
-        Q: LoadQuery<'q, AsyncPgConnection, U> + 'q,
-    {
-        let mut alone = Transaction {
-            holder: Some(Holder::Pooled(Box::new(self.session().await?))),
-            progress: Progress::Open,
-        };
-        let limit = alone.limit(Session::first_answer);
-        match within(limit, alone.one(query)).await {
-            Some(row) => {
-                let row = row?;
-                drop(alone.release()?);
-                Ok(row)
-            }
-            None => Err(StoreError::Unavailable),
-        }
+    /// [`Self::begin`] for a transaction that sends nothing before somebody waits for an answer.
+    pub async fn begin_deferring(&self, mode: Mode) -> Result<Transaction, StoreError> {
+        let mut transaction = self.outside().await?;
+        (transaction.beginning, transaction.deferring) = (Some(mode), true);
+        Ok(transaction)
+    }
+
+    async fn outside(&self) -> Result<Transaction, StoreError> {
+        let session = self.session().await?;
+        Ok(Transaction::on(Holder::Pooled(Box::new(session))))
+    }
+
+    /// The rows of one statement that is a transaction by itself. A read that failed or was
+    /// dropped half-way ends the session, as it does in a longer transaction.
+    pub(crate) async fn read_alone<U: Send + 'static>(
+        &self,
+        query: impl Load<U>,
+    ) -> Result<Vec<U>, StoreError> {
+        let mut alone = self.outside().await?;
+        let limit = alone.session()?.first_answer();
+        let rows = within(limit, alone.load(query)).await;
+        let rows = rows.ok_or(StoreError::Unavailable)??;
+        drop(alone.release()?);
+        Ok(rows)
     }
 }
 
@@ -124,132 +136,71 @@ impl Session {
     }
 
     /// One statement outside a transaction.
-    pub(crate) async fn load<'q, U, Q>(&mut self, query: Q) -> Result<Vec<U>, StoreError>
-    where
-        U: Send + 'q,
-        Q: LoadQuery<'q, AsyncPgConnection, U> + 'q,
-    {
-        self.wire.expect_answer();
-        let limit = self.any_answer();
-        let answer = within(limit, query.load(&mut self.connection)).await;
-        let answer = answer.ok_or(StoreError::Unavailable)?;
-        answer.map_err(|failed| error::statement(&failed, &self.wire))
+    pub(crate) async fn load<U, Q: Load<U>>(&mut self, query: Q) -> Result<Vec<U>, StoreError> {
+        let statement = query.statement()?;
+        let answer = self.exchange(None, &[statement]).await?.pop();
+        statements::decoded(&answer.unwrap_or_default(), Q::decode)
     }
 }
 
 impl Transaction {
-    async fn begin(holder: Holder, mode: Mode) -> Result<Self, StoreError> {
-        let mut transaction = Self {
+    const fn on(holder: Holder) -> Self {
+        Self {
             holder: Some(holder),
             progress: Progress::Open,
-        };
-        let limit = transaction.limit(Session::first_answer);
-        let session = transaction.send()?;
-        let wire = session.wire.clone();
-        let asked = session.connection.batch_execute(mode.begin());
-        let answer = within(limit, asked).await;
-        transaction.received(answer, |failed| error::begin(failed, &wire))?;
-        Ok(transaction)
-    }
-
-    fn limit(&mut self, of: fn(&Session) -> Option<Duration>) -> Option<Duration> {
-        self.holder.as_mut().and_then(|holder| of(holder.session()))
-    }
-
-    /// Runs a query and reads every row.
-    pub async fn load<'q, U, Q>(&mut self, query: Q) -> Result<Vec<U>, StoreError>
-    where
-        U: Send + 'q,
-        Q: LoadQuery<'q, AsyncPgConnection, U> + 'q,
-    {
-        let session = self.send()?;
-        let (wire, limit) = (session.wire.clone(), session.any_answer());
-        let answer = within(limit, query.load(&mut session.connection)).await;
-        self.received(answer, |failed| error::statement(failed, &wire))
-    }
-
-    /// The first row, or none. The query limits itself where more could match.
-    pub async fn optional<'q, U, Q>(&mut self, query: Q) -> Result<Option<U>, StoreError>
-    where
-        U: Send + 'q,
-        Q: LoadQuery<'q, AsyncPgConnection, U> + 'q,
-    {
-        let mut rows = self.load(query).await?;
-        Ok(if rows.is_empty() {
-            None
-        } else {
-            Some(rows.swap_remove(0))
-        })
-    }
-
-    /// Exactly one row; none is a fault, since the caller has just locked or written it.
-    pub async fn one<'q, U, Q>(&mut self, query: Q) -> Result<U, StoreError>
-    where
-        U: Send + 'q,
-        Q: LoadQuery<'q, AsyncPgConnection, U> + 'q,
-    {
-        match self.optional(query).await? {
-            Some(row) => Ok(row),
-            None => Err(self.fault("a row that must exist does not")),
+            beginning: None,
+            unsent: Vec::new(),
+            deferring: false,
         }
     }
 
-    /// Runs a statement; answers how many rows it touched.
-    pub async fn execute<'q, Q>(&mut self, query: Q) -> Result<usize, StoreError>
-    where
-        Q: ExecuteDsl<AsyncPgConnection> + 'q,
-    {
-        let session = self.send()?;
-        let (wire, limit) = (session.wire.clone(), session.any_answer());
-        let answer = within(limit, query.execute(&mut session.connection)).await;
-        self.received(answer, |failed| error::statement(failed, &wire))
-    }
-
-    /// Statements without parameters, in one message.
-    pub async fn batch(&mut self, sql: &str) -> Result<(), StoreError> {
-        let session = self.send()?;
-        let (wire, limit) = (session.wire.clone(), session.any_answer());
-        let answer = within(limit, session.connection.batch_execute(sql)).await;
-        self.received(answer, |failed| error::statement(failed, &wire))
+    async fn begin(holder: Holder, mode: Mode) -> Result<Self, StoreError> {
+        let mut transaction = Self::on(holder);
+        transaction.beginning = Some(mode);
+        transaction.send_all().await?;
+        Ok(transaction)
     }
 
     /// Refuses to go on: what was read cannot be. COMMIT is refused from here on.
     pub fn fault(&mut self, what: &'static str) -> StoreError {
+        self.fail(error::fault(what))
+    }
+
+    fn fail(&mut self, error: StoreError) -> StoreError {
         self.progress = Progress::Failed;
-        error::fault(what)
+        self.unsent.clear();
+        error
+    }
+
+    fn session(&mut self) -> Result<&mut Session, StoreError> {
+        let session = self.holder.as_mut().map(Holder::session);
+        session.ok_or_else(|| error::fault("a statement after the transaction's end"))
+    }
+
+    fn usable(&self) -> Result<(), StoreError> {
+        match self.progress {
+            Progress::Open => Ok(()),
+            Progress::UnderWay | Progress::Failed => {
+                Err(error::fault("a statement after a failed one"))
+            }
+        }
     }
 
     fn send(&mut self) -> Result<&mut Session, StoreError> {
-        if self.progress != Progress::Open {
-            return Err(error::fault("a statement after a failed one"));
-        }
+        self.usable()?;
         self.progress = Progress::UnderWay;
-        match &mut self.holder {
-            Some(holder) => {
-                let session = holder.session();
-                session.wire.expect_answer();
-                Ok(session)
-            }
-            None => Err(error::fault("a statement after the transaction's end")),
-        }
+        self.session()
     }
 
-    fn received<T>(
-        &mut self,
-        answer: Option<diesel::QueryResult<T>>,
-        classify: impl FnOnce(&diesel::result::Error) -> StoreError,
-    ) -> Result<T, StoreError> {
+    fn received<T>(&mut self, answer: Result<T, Stopped>) -> Result<T, StoreError> {
         match answer {
-            Some(Ok(value)) => {
+            Ok(value) => {
                 self.progress = Progress::Open;
                 Ok(value)
             }
-            Some(Err(failed)) => {
-                self.progress = Progress::Failed;
-                Err(classify(&failed))
-            }
+            Err(Stopped::Failed(error)) => Err(self.fail(error)),
             // It stays under way, so that the session ends with this value.
-            None => Err(StoreError::Unavailable),
+            Err(Stopped::Astray(error)) => Err(error),
         }
     }
 
@@ -273,11 +224,20 @@ impl Transaction {
             self.rollback().await;
             return Err(error::fault("COMMIT after a failed statement"));
         }
+        // COMMIT never travels with a write: one that waits for a lock would be committed after
+        // this process has died.
+        if let Err(error) = self.send_all().await {
+            if error != StoreError::Unavailable {
+                self.rollback().await;
+            }
+            return Err(error);
+        }
         // Until its answer is read the transaction counts as open, so that a commit that is
         // dropped half-way ends the session.
         let session = self.send()?;
         let (wire, limit) = (session.wire.clone(), session.any_answer());
-        let answer = within(limit, session.connection.batch_execute("COMMIT")).await;
+        wire.expect_answer();
+        let answer = within(limit, session.client.batch_execute("COMMIT")).await;
         let answer = answer.ok_or(StoreError::CommitUnknown)?;
         let tag = wire.tag();
         match (answer, tag.as_deref()) {
@@ -304,8 +264,9 @@ impl Transaction {
             return;
         }
         self.progress = Progress::Open;
+        self.unsent.clear();
         // A failed ROLLBACK leaves the value open, and dropping it ends the session.
-        if self.batch("ROLLBACK").await.is_ok() {
+        if self.beginning.is_some() || self.batch("ROLLBACK").await.is_ok() {
             // It was open until here.
             let _given_back = self.release().map(Holder::give_back);
         }
@@ -316,18 +277,6 @@ impl Transaction {
             .take()
             .ok_or_else(|| error::fault("a transaction ended twice"))
     }
-}
-
-/// The answer, or none where the server keeps silent for longer than `limit`.
-async fn within<T>(limit: Option<Duration>, answer: impl Future<Output = T>) -> Option<T> {
-    let Some(limit) = limit else {
-        return Some(answer.await);
-    };
-    let answer = tokio::time::timeout(limit, answer).await.ok();
-    if answer.is_none() {
-        tracing::warn!("the database did not answer in time");
-    }
-    answer
 }
 
 impl Drop for Transaction {

@@ -167,6 +167,10 @@ impl AlertSink for LoggedAlerts {
 pub struct Humans<R: Rules>(pub bronzeward_oidc::Provider<R>);
 
 impl<R: Rules> HumanTokens for Humans<R> {
+    fn named(&self, token: &str) -> Option<(String, String)> {
+        bronzeward_oidc::named(token)
+    }
+
     async fn verify(&self, token: &str, now: DbTime) -> Result<HumanClaims, HumanTokenRefusal> {
         match self.0.verify(token, now).await {
             Ok(claims) => Ok(HumanClaims {

@@ -48,6 +48,8 @@ pub fn worker<R: Rules, D: Renderer + 'static>(
         timer: Arc::new(SystemTimer),
         tasks: Arc::new(SystemTasks),
         artifact_key,
+        build: bronzeward_machinery::BUILD,
+        batch: const { std::num::NonZeroUsize::new(64).unwrap() },
         settings: Settings {
             lease: Span::from(timers.lease.0),
             heartbeat: timers.heartbeat.0,

@@ -86,8 +86,8 @@ pub fn parse(document: &[u8]) -> Result<TalosAccess, NotUsable> {
     let access = TalosAccess::new(authorities, chain, key.to_vec())
         .expiring(expires)
         .through(forwarders(context.endpoints));
-    dial::tls_config(&access)?;
-    Ok(access)
+    let config = dial::tls_config(&access)?;
+    Ok(access.preparing(config))
 }
 
 fn expiry(certificate: &[u8]) -> Option<DbTime> {

@@ -20,7 +20,10 @@ use tokio_rustls::client::TlsStream;
 
 /// The TLS side of an access; the same code that reads a talosconfig asks for it, so an
 /// access that exists can dial.
-pub fn tls_config(access: &TalosAccess) -> Result<ClientConfig, NotUsable> {
+pub fn tls_config(access: &TalosAccess) -> Result<Arc<ClientConfig>, NotUsable> {
+    if let Some(config) = access.prepared::<Arc<ClientConfig>>() {
+        return Ok(Arc::clone(config));
+    }
     let mut roots = RootCertStore::empty();
     for authority in access.authorities() {
         let authority = CertificateDer::from(authority.as_slice());
@@ -47,7 +50,7 @@ pub fn tls_config(access: &TalosAccess) -> Result<ClientConfig, NotUsable> {
         .map_err(|_| unusable)?;
     config.alpn_protocols = vec![b"h2".to_vec()];
     config.resumption = Resumption::disabled();
-    Ok(config)
+    Ok(Arc::new(config))
 }
 
 /// `name` is a DNS name or an address. Each of a name's addresses has its share of `limit`, so that
@@ -59,7 +62,7 @@ pub async fn dial(
     limit: Duration,
 ) -> Result<TlsStream<TcpStream>, NodeCode> {
     let config = tls_config(access).map_err(|_| NodeCode::TLS_FAILED)?;
-    let connector = TlsConnector::from(Arc::new(config));
+    let connector = TlsConnector::from(config);
     let named = ServerName::try_from(name.to_owned()).map_err(|_| NodeCode::DIAL_FAILED)?;
     let found = lookup_host((name, port)).await;
     let addresses: Vec<_> = found.map_err(|_| NodeCode::DIAL_FAILED)?.collect();

@@ -2,6 +2,7 @@
 //! renderer answers, and the decision runs again until it ends.
 
 use std::future::Future;
+use std::sync::Arc;
 
 use bronzeward_core::problem::Problem;
 use bronzeward_machineconfig::refusal::Refusal;
@@ -11,11 +12,18 @@ use bronzeward_machineconfig::renderer::{
 };
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_machineconfig::text::document::Stream;
-use bronzeward_words::EmbeddedFormat;
+use bronzeward_words::{EmbeddedFormat, Platform};
+use futures::stream::{self, StreamExt as _, TryStreamExt as _};
 
 use crate::ports::renderer::{
     KubernetesCheck, Refused, RefusedClass, RenderError, Renderer, Step, Unavailable, Validation,
 };
+
+/// How many questions of one wave are with the renderer at once.
+const AT_ONCE: usize = 4;
+
+/// A text, and what the renderer parsed it to.
+pub(crate) type Tree = (Plaintext, Arc<Stream>);
 
 /// Why a decision did not end.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,14 +65,14 @@ where
     D: Decision + Send,
     R: Renderer,
 {
-    decide_knowing(decision, renderer, mint, &Nothing).await
+    drive(decision, renderer, mint, &Nothing, &[]).await
 }
 
 /// The same with a cluster's memory.
 pub async fn decide_knowing<D, R, M>(
     decision: &mut D,
     renderer: &R,
-    mut mint: impl FnMut() -> [u8; 16] + Send,
+    mint: impl FnMut() -> [u8; 16] + Send,
     memory: &M,
 ) -> Result<D::Output, Undecided>
 where
@@ -72,6 +80,39 @@ where
     R: Renderer,
     M: Memory,
 {
+    drive(decision, renderer, mint, memory, &[]).await
+}
+
+/// The same with texts that this renderer has parsed already.
+pub(crate) async fn decide_with_trees<D, R>(
+    decision: &mut D,
+    renderer: &R,
+    mint: impl FnMut() -> [u8; 16] + Send,
+    trees: &[Tree],
+) -> Result<D::Output, Undecided>
+where
+    D: Decision + Send,
+    R: Renderer,
+{
+    drive(decision, renderer, mint, &Nothing, trees).await
+}
+
+async fn drive<D, R, M>(
+    decision: &mut D,
+    renderer: &R,
+    mut mint: impl FnMut() -> [u8; 16] + Send,
+    memory: &M,
+    trees: &[Tree],
+) -> Result<D::Output, Undecided>
+where
+    D: Decision + Send,
+    R: Renderer,
+    M: Memory,
+{
+    let mut at_hand = AtHand {
+        trees,
+        verdicts: Vec::new(),
+    };
     loop {
         let requests = match decision.advance() {
             Progress::Done(output) => return Ok(output),
@@ -79,21 +120,84 @@ where
             Progress::Misanswered => return Err(Undecided::Misanswered),
             Progress::Ask(requests) => requests,
         };
-        let mut answers = Vec::with_capacity(requests.len());
+        let mut wave = Vec::with_capacity(requests.len());
         for request in requests {
-            let answer = match request {
-                Request::Mint => Answer::Minted(mint()),
-                Request::Recall(texts) => {
-                    let recalled = memory.recall(texts).await;
-                    let failed = |problem| Undecided::Unrecalled(Box::new(problem));
-                    Answer::Recalled(recalled.map_err(failed)?)
-                }
-                request => ask(renderer, request).await?,
+            let known = match &request {
+                Request::Mint => Some(Answer::Minted(mint())),
+                request => at_hand.answer(request),
             };
-            answers.push(answer);
+            wave.push(answer(renderer, memory, request, known));
         }
+        let answered: Vec<_> = stream::iter(wave).buffered(AT_ONCE).try_collect().await?;
+        let (answers, verdicts): (_, Vec<_>) = answered.into_iter().unzip();
+        at_hand.verdicts.extend(verdicts.into_iter().flatten());
         decision.answer(answers);
     }
+}
+
+/// What the machinery said of a configuration in a mode.
+type Validated = (Plaintext, Platform, Verdict);
+
+/// What the renderer has said already, and need not be asked.
+struct AtHand<'a> {
+    trees: &'a [Tree],
+    verdicts: Vec<Validated>,
+}
+
+impl AtHand<'_> {
+    fn answer(&self, request: &Request) -> Option<Answer> {
+        match request {
+            Request::Parse {
+                format: TextFormat::Stream,
+                text,
+            } => {
+                let (_, stream) = self.trees.iter().find(|(known, _)| known.same(text))?;
+                Some(Answer::Parsed(Arc::clone(stream)))
+            }
+            Request::Validate {
+                configuration,
+                mode,
+            } => {
+                let mut verdicts = self.verdicts.iter();
+                let (_, _, verdict) =
+                    verdicts.find(|(text, of, _)| of == mode && text.same(configuration))?;
+                Some(Answer::Verdict(verdict.clone()))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// With the verdict that came with it, if any.
+async fn answer<R: Renderer, M: Memory>(
+    renderer: &R,
+    memory: &M,
+    request: Request,
+    known: Option<Answer>,
+) -> Result<(Answer, Option<Validated>), Undecided> {
+    let answer = match (known, request) {
+        (Some(answer), _) => answer,
+        (None, Request::Recall(texts)) => {
+            let recalled = memory.recall(texts).await.map(Answer::Recalled);
+            recalled.map_err(|problem| Undecided::Unrecalled(Box::new(problem)))?
+        }
+        (
+            None,
+            Request::Compose {
+                base,
+                fragments,
+                to_validate: Some(mode),
+            },
+        ) => match renderer.compose_and_validate(&base, &fragments, mode).await {
+            Ok((text, validation)) => {
+                let validated = validation.map(|said| (text.clone(), mode, verdict(said)));
+                return Ok((Answer::Text(text), validated));
+            }
+            Err(error) => refused(error)?,
+        },
+        (None, request) => ask(renderer, request).await?,
+    };
+    Ok((answer, None))
 }
 
 async fn ask<R: Renderer>(renderer: &R, request: Request) -> Result<Answer, Undecided> {
@@ -123,9 +227,9 @@ async fn ask<R: Renderer>(renderer: &R, request: Request) -> Result<Answer, Unde
         Request::Check { role, text } => {
             renderer.check(role, &text).await.map(|()| Answer::Accepted)
         }
-        Request::Compose { base, fragments } => {
-            renderer.compose(&base, &fragments).await.map(Answer::Text)
-        }
+        Request::Compose {
+            base, fragments, ..
+        } => renderer.compose(&base, &fragments).await.map(Answer::Text),
         Request::Validate {
             configuration,
             mode,
@@ -135,10 +239,13 @@ async fn ask<R: Renderer>(renderer: &R, request: Request) -> Result<Answer, Unde
             .map(|validation| Answer::Verdict(verdict(validation))),
         Request::Mint | Request::Recall(_) => return Err(Undecided::Misanswered),
     };
-    match answer {
-        Ok(answer) => Ok(answer),
-        Err(RenderError::Refused(refused)) => Ok(Answer::Rejected(rejected(refused))),
-        Err(RenderError::Unavailable(why)) => Err(Undecided::Unavailable(why)),
+    answer.or_else(refused)
+}
+
+fn refused(error: RenderError) -> Result<Answer, Undecided> {
+    match error {
+        RenderError::Refused(refused) => Ok(Answer::Rejected(rejected(refused))),
+        RenderError::Unavailable(why) => Err(Undecided::Unavailable(why)),
     }
 }
 

@@ -3,6 +3,8 @@
 //! Publication classified each version afresh before it compiled; a transition that was
 //! recorded meanwhile refuses the release here, under the status rows' FOR SHARE locks.
 
+use std::collections::BTreeMap;
+
 use crate::dependency::Class;
 use crate::time::DbTime;
 use bronzeward_words::id::DependencyId;
@@ -50,11 +52,14 @@ pub fn recheck<R: Rules>(
     named: &[Named],
     rows: &[StatusRow],
 ) -> Result<(), RecheckRefusal> {
+    let mut by_number: BTreeMap<(&str, i64), Vec<&Named>> = BTreeMap::new();
+    for version in named {
+        let number = (version.object.as_str(), version.version);
+        by_number.entry(number).or_default().push(version);
+    }
     for row in rows {
-        let versions = named
-            .iter()
-            .filter(|it| it.object == row.object && it.version == row.version);
-        for version in versions {
+        let versions = by_number.get(&(row.object.as_str(), row.version));
+        for version in versions.into_iter().flatten() {
             let same = version.created == row.created;
             let dependency = row.id;
             if version.kv && !rules.holds(Rule::DependencyRecheck, same) {

@@ -556,6 +556,10 @@ rules! {
     PublicationNotContradicted: Decision;
     /// Without it a value lost while the release was compiled is published.
     DependencyRecheck: Decision;
+    /// Without it a machine keeps its last configuration although what it is compiled from has changed.
+    ReuseSameInputs: Decision;
+    /// Without it a release takes over an artifact under a key that was rotated, or made again, since.
+    ReuseSameKey: Decision;
     /// Without it a second request to publish a draft queues a publication of its own.
     ActivePublicationAnswers: Decision, masked by OneActivePublication;
     /// The index that refuses a second publication of one draft revision under way.

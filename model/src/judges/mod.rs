@@ -5,6 +5,7 @@
 
 mod accounting;
 mod adoption;
+mod artifacts;
 mod case;
 mod changes;
 mod classification;
@@ -141,6 +142,7 @@ impl Judges {
                     dispatch::look(&case)?;
                     crate::judges::release::look(&case)?;
                     published::look(&case)?;
+                    artifacts::look(&case, &state.outside.vault)?;
                     evidence::look(&case)?;
                     crate::judges::classification::look(&case)?;
                     spelling::look(&case, &state.outside.nodes)?;

@@ -274,6 +274,9 @@ fn run(sim: &Arc<Sim>, ports: &Ports, server: &Server, loops: Loops) {
         timer: Arc::clone(&ports.timer),
         tasks: Arc::clone(&ports.tasks),
         artifact_key: key,
+        build: "simulated",
+        // The few machines of a world make several.
+        batch: const { std::num::NonZeroUsize::new(2).unwrap() },
         settings: Publishing {
             lease: LEASE,
             heartbeat: HEARTBEAT,

@@ -41,6 +41,11 @@ impl Snapshot for Session {
 }
 
 impl StoreTx for Session {
+    /// Each call is carried out before it returns.
+    async fn settle(&mut self) -> Out<()> {
+        Ok(())
+    }
+
     async fn commit(mut self) -> Out<()> {
         self.send_commit().await
     }

@@ -58,7 +58,7 @@ fn revoked_meanwhile(stage: &mut Stage) -> Step {
     let asking = stage.ask(&server, ANOTHER_APPROVER, move |hand| async move {
         hand.cancel(plan).await
     });
-    stage.until_said(&server, "read idempotency record")?;
+    stage.until_said(&server, "lock key")?;
     stage.hold(&server);
     let who = principal(stage, ANOTHER_APPROVER.name)?;
     stage.asked(&desk, ADMIN, move |hand| async move {

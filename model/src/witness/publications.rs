@@ -14,6 +14,7 @@ use super::steps::Subject;
 use super::{Witness, rows};
 use crate::people::acts::made;
 use crate::pg::Eye;
+use crate::ports::provider::Key;
 use crate::seed::End;
 use crate::server::Server;
 
@@ -181,6 +182,24 @@ fn lost_meanwhile(stage: &mut Stage) -> Step {
     stage.ends(publication)
 }
 
+/// A publication that nothing disturbs.
+fn publishes(stage: &mut Stage, draw: Draw) -> Step {
+    let desk = stage.server()?;
+    let subject = stage.subject()?;
+    let draft = draw(stage, &desk, &subject)?;
+    let publication = stage.queue(&desk, draft)?;
+    stage.worker()?;
+    stage.ends(publication)
+}
+
+/// The artifact key gets a new version, and then a draft that changes no machine is published.
+fn rotated_before(stage: &mut Stage) -> Step {
+    let now = stage.now();
+    stage.outside(|state| state.outside.vault.rotate(Key::Artifact, now))?;
+    stage.a_while()?;
+    publishes(stage, introduces)
+}
+
 /// Another import base is Applied of the subject's machine.
 pub fn rebased(stage: &mut Stage, subject: &Subject) -> Step {
     let machine = subject.machine;
@@ -233,4 +252,8 @@ pub const WITNESSES: &[Witness] = rows! {
         readdressed_meanwhile;
     "a value lost under a publication", [DependencyRecheck],
         "a release depends on what is retained", lost_meanwhile;
+    "a fragment rewritten since the last release", [ReuseSameInputs],
+        "an artifact is of its release's sources", |stage| publishes(stage, rewrites);
+    "the key rotated since the last release", [ReuseSameKey],
+        "an artifact is under the key's newest version", rotated_before;
 };

@@ -239,6 +239,6 @@ pub fn input(
         mode,
         base: source(base),
         fragments: fragments.iter().map(source).collect(),
-        pins,
+        pins: pins.into_iter().collect(),
     }
 }

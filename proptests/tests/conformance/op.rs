@@ -5,6 +5,7 @@
 use bronzeward_engine::ports::store::{LockMode, Order};
 
 use crate::observed::step::Observed;
+use crate::readings::Together;
 
 /// A session of a case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -154,6 +155,8 @@ pub enum Op {
     NewCluster(u8, char),
 
     Observed(Observed),
+    Request(crate::requests::Asked),
+    Together(Together),
 }
 
 /// One step of a case.

@@ -179,7 +179,7 @@ pub struct AdoptBaseline {
     pub pending_convergence: bool,
 }
 
-/// The release's validation at publication.
+/// The validation by the publication that compiled this configuration, which may be an earlier one.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Validation {

@@ -6,7 +6,7 @@ use bronzeward_api::bodies::draft::{
 use bronzeward_api::routes;
 use bronzeward_core::problem::Problem;
 use bronzeward_engine::ports::store::{
-    DraftsOf, EntriesOf, EntryKind, EntryOfDraft, Find, List, Paged, Read,
+    DraftsOf, EntriesOf, EntriesOfEach, EntryKind, EntryOfDraft, Find, List, Paged, Read,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::{DraftRow, DraftStateRow};
@@ -105,18 +105,15 @@ pub async fn list<W: World>(call: Call<'_, W, routes::ListDrafts>) -> Handled<ro
     let page = call.page(&scope)?;
     let found = async {
         let paged = snapshot.list(&DraftsOf(cluster), &page).await?;
-        let mut items = Vec::new();
-        for row in paged.items {
-            let entries = snapshot.find(&EntriesOf(row.id)).await?;
-            items.push((row, entries));
-        }
-        Ok((items, paged.more))
+        let drafts = paged.items.iter().map(|row| row.id).collect();
+        Ok((paged, snapshot.find(&EntriesOfEach(drafts)).await?))
     }
     .await;
-    let (items, more) = closing(snapshot, found).await?;
+    let (Paged { items, more }, entries) = closing(snapshot, found).await?;
+    let mut entries = wire::by_owner(entries);
     let items = items
         .iter()
-        .map(|(row, entries)| body(row, entries))
+        .map(|row| body(row, &entries(row.id)))
         .collect::<Result<Vec<_>, _>>()?;
     let paged = Paged { items, more };
     Ok(call.paged(&scope, paged, |draft| draft.id.to_string(), |draft| draft))

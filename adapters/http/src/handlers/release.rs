@@ -10,8 +10,8 @@ use bronzeward_api::routes::{self, Endpoint};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::release::RendererRecord;
 use bronzeward_engine::ports::store::{
-    Find, LeftOut, LeftOutOf, List, MachinesOf, NewContinuation, Outcome, Paged, ProvenanceOf,
-    ProvenanceRow, Read, ReleaseMachineRow, ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
+    CoveredRow, Find, LeftOut, LeftOutOf, List, MachinesOf, NewContinuation, Outcome, Paged,
+    ProvenanceOf, ProvenanceRow, Read, ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
     StoreError,
 };
 use bronzeward_engine::request::Refused;
@@ -35,7 +35,7 @@ fn source(row: &ReleaseSourceRow) -> Result<ReleaseSource, Refused> {
     })
 }
 
-fn machine(row: &ReleaseMachineRow) -> Result<ReleaseMachine, Refused> {
+fn machine(row: &CoveredRow) -> Result<ReleaseMachine, Refused> {
     let review = routes::ReadReleaseReview {
         release: row.release,
         machine: row.machine,
@@ -63,7 +63,7 @@ fn renderer(record: &RendererRecord) -> Result<Renderer, Refused> {
 type Whole = (
     ReleaseRow,
     Vec<ReleaseSourceRow>,
-    Vec<ReleaseMachineRow>,
+    Vec<CoveredRow>,
     Vec<LeftOut>,
 );
 
@@ -89,12 +89,19 @@ fn body((row, sources, machines, left_out): &Whole) -> Result<Release, Refused> 
 
 async fn whole<W: World>(
     snapshot: &mut RawSnapshot<W>,
-    row: ReleaseRow,
-) -> Result<Whole, StoreError> {
-    let sources = snapshot.find(&SourcesOf(row.id)).await?;
-    let machines = snapshot.find(&MachinesOf(row.id)).await?;
-    let left_out = snapshot.find(&LeftOutOf(row.id)).await?;
-    Ok((row, sources, machines, left_out))
+    rows: Vec<ReleaseRow>,
+) -> Result<Vec<Whole>, StoreError> {
+    let ids = || rows.iter().map(|row| row.id).collect();
+    let (sources, machines, left_out) = (SourcesOf(ids()), MachinesOf(ids()), LeftOutOf(ids()));
+    let mut sources = wire::by_owner(snapshot.find(&sources).await?);
+    let mut left_out = wire::by_owner(snapshot.find(&left_out).await?);
+    let machines = snapshot.find(&machines).await?;
+    let mut machines = wire::by_owner(machines.into_iter().map(|row| (row.release, row)));
+    let each = rows.into_iter().map(|row| {
+        let id = row.id;
+        (row, sources(id), machines(id), left_out(id))
+    });
+    Ok(each.collect())
 }
 
 pub async fn list<W: World>(
@@ -106,11 +113,7 @@ pub async fn list<W: World>(
     let page = call.page(&scope)?;
     let found = async {
         let paged = snapshot.list(&ReleasesOf(cluster), &page).await?;
-        let mut items = Vec::with_capacity(paged.items.len());
-        for row in paged.items {
-            items.push(whole::<W>(&mut snapshot, row).await?);
-        }
-        Ok((items, paged.more))
+        Ok((whole::<W>(&mut snapshot, paged.items).await?, paged.more))
     }
     .await;
     let (items, more) = closing(snapshot, found).await?;
@@ -131,7 +134,7 @@ pub async fn read<W: World>(
     let (mut snapshot, _) = call.read().await?;
     let found = async {
         match snapshot.read(id).await? {
-            Some(row) => Ok(Some(whole::<W>(&mut snapshot, row).await?)),
+            Some(row) => Ok(whole::<W>(&mut snapshot, vec![row]).await?.pop()),
             None => Ok(None),
         }
     }

@@ -70,3 +70,14 @@ pub fn object(member: &Member) -> Result<Map<String, Value>, Refused> {
         _ => Err(Problem::internal("An entry without members.").into()),
     }
 }
+
+/// What was read for a whole page, to be taken out owner by owner.
+pub(super) fn by_owner<K: Ord, T>(
+    rows: impl IntoIterator<Item = (K, T)>,
+) -> impl FnMut(K) -> Vec<T> {
+    let mut owned = std::collections::BTreeMap::<K, Vec<T>>::new();
+    for (owner, row) in rows {
+        owned.entry(owner).or_default().push(row);
+    }
+    move |owner| owned.remove(&owner).unwrap_or_default()
+}

@@ -59,6 +59,28 @@ async fn both_standard_bases_are_valid_in_their_modes_and_named_by_type_and_vers
 }
 
 #[tokio::test]
+async fn composing_and_validating_at_once_says_what_the_two_say_apart() {
+    let _beside = beside_others().await;
+    let renderer = renderer().await;
+    let base = generated(&["-base", "fixture"]);
+    let fragments = [text("machine:\n  nodeLabels:\n    a: b\n")];
+    let apart = renderer.compose(&base, &fragments).await.expect("composed");
+    for (mode, errors) in [(Platform::Container, 0), (Platform::Metal, 1)] {
+        let said = renderer.validate(&apart, mode).await.expect("validated");
+        let both = renderer.compose_and_validate(&base, &fragments, mode);
+        let (composed, validation) = both.await.expect("composed");
+        let validation = validation.expect("validated with it");
+        assert!(composed.same(&apart));
+        assert_eq!([&validation, &said].map(|it| it.errors.len()), [errors; 2]);
+        let mut pairs = validation.errors.iter().zip(&said.errors);
+        assert!(pairs.all(|(one, other)| one.same(other)));
+        assert_eq!(validation.kubernetes_version, said.kubernetes_version);
+        assert_eq!(validation.machine_type, said.machine_type);
+    }
+    renderer.stop().await;
+}
+
+#[tokio::test]
 async fn a_refusal_names_its_fragment_and_carries_the_message_without_showing_it() {
     let _beside = beside_others().await;
     let renderer = renderer().await;

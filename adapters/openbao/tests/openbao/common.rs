@@ -3,7 +3,9 @@
 use std::path::Path;
 use std::time::Duration;
 
-use bronzeward_engine::ports::provider::{Creation, IngestionSecrets, KeyName};
+use bronzeward_engine::ports::provider::{
+    Ciphertext, CompilerSecrets, Creation, Failure, IngestionSecrets, KeyName,
+};
 use bronzeward_harness::openbao::{Identity, OpenBao, random_name};
 use bronzeward_machineconfig::secret::generation::{GenerationPath, ValueId};
 use bronzeward_machineconfig::secret::{Plaintext, Scalar, Value};
@@ -91,6 +93,15 @@ pub fn path_in(cluster: ClusterId) -> GenerationPath {
 
 pub fn text(text: &str) -> Plaintext {
     Plaintext::new(text.to_owned())
+}
+
+/// A batch of one.
+pub async fn artifact_of(compiler: &Compiler, text: &Plaintext) -> Result<Ciphertext, Failure> {
+    let mut artifacts = compiler
+        .encrypt_artifacts(std::slice::from_ref(text))
+        .await?;
+    assert_eq!(artifacts.len(), 1);
+    Ok(artifacts.remove(0))
 }
 
 pub fn string(text: &str) -> Value {

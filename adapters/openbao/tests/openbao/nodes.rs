@@ -2,11 +2,11 @@
 
 use std::sync::atomic::Ordering;
 
-use bronzeward_engine::ports::provider::{CompilerSecrets, Creation, Failure, IngestionSecrets};
+use bronzeward_engine::ports::provider::{Creation, Failure, IngestionSecrets};
 use bronzeward_harness::openbao::Identity;
 use bronzeward_openbao::{Compiler, Endpoint, Ingestion, Settings};
 
-use crate::common::{cluster, ingestion_keys, key, path_in, shared, string, text};
+use crate::common::{artifact_of, cluster, ingestion_keys, key, path_in, shared, string, text};
 use crate::responder::Responder;
 
 fn endpoint(first: &str) -> Endpoint {
@@ -43,10 +43,10 @@ async fn a_node_that_is_not_available_is_passed_over_but_never_by_a_write_that_i
 
         let file = shared().token_file(Identity::Compiler);
         let compiler = Compiler::new(&endpoint(&away.address), file, key("bw-artifact"));
-        let encrypted = compiler.encrypt_artifact(&text("machine: {}")).await;
+        let encrypted = artifact_of(&compiler, &text("machine: {}")).await;
         assert_eq!((encrypted.map(drop), asked()), (Ok(()), 1), "{status}");
         // The node that answered is asked first from then on.
-        let encrypted = compiler.encrypt_artifact(&text("machine: {}")).await;
+        let encrypted = artifact_of(&compiler, &text("machine: {}")).await;
         assert_eq!((encrypted.map(drop), asked()), (Ok(()), 1), "{status}");
 
         let ingestion = ingestion(&away.address);

@@ -16,7 +16,7 @@ use bronzeward_openbao::{
 };
 use serde_json::json;
 
-use crate::common::{cluster, ingestion_keys, key, path_in, string, text};
+use crate::common::{artifact_of, cluster, ingestion_keys, key, path_in, string, text};
 use crate::responder::Responder;
 
 /// What the guide has an operator do, in the namespace `ops` with KV at `team/kv`.
@@ -101,7 +101,7 @@ async fn identities_log_in_to_a_namespace_and_again_when_their_token_is_gone() {
         assert!(matches!(outcome, Creation::Created { .. }), "{outcome:?}");
         let read = compiler.read_generation(&path, 1).await;
         assert_eq!(read.map(drop), Ok(()), "{round}");
-        let encrypted = compiler.encrypt_artifact(&text("machine: {}")).await;
+        let encrypted = artifact_of(&compiler, &text("machine: {}")).await;
         assert_eq!(encrypted.map(drop), Ok(()), "{round}");
         let known = metadata.kv_metadata(&path.to_string()).await;
         assert!(matches!(known, Answer::Answered { facts: Some(_), .. }));
@@ -174,7 +174,7 @@ async fn a_pod_logs_in_once_by_its_service_account_and_another_account_does_not(
         ("bronzeward", Ok(())),
     ] {
         std::fs::write(&file, service_account_token(account)).unwrap();
-        let encrypted = compiler.encrypt_artifact(&text("machine: {}")).await;
+        let encrypted = artifact_of(&compiler, &text("machine: {}")).await;
         assert_eq!(encrypted.map(drop), expected, "{account}");
     }
     assert_eq!(kubernetes.connections.load(Ordering::SeqCst), 1);

@@ -296,23 +296,21 @@ async fn an_answer_to_another_question_is_not_taken() {
     let second = create(&made.replace("\"version\":1", "\"version\":2")).await;
     assert_eq!(second, Creation::Unknown(Failure::Integrity));
 
-    let encrypt = async |data: &str| {
-        let responder = Responder::with_data(data).await;
-        responder
-            .clients()
-            .compiler
-            .encrypt_artifact(&text("x"))
-            .await
-            .map(drop)
+    let encrypt = async |items: &str| {
+        let responder = Responder::with_data(&format!(r#"{{"batch_results":[{items}]}}"#)).await;
+        let compiler = responder.clients().compiler;
+        compiler.encrypt_artifacts(&[text("x")]).await.map(drop)
     };
-    assert_eq!(
-        encrypt(r#"{"ciphertext":"vault:v2:QUJD","key_version":2}"#).await,
-        Ok(())
-    );
+    let item = r#"{"ciphertext":"vault:v2:QUJD","key_version":2}"#;
+    assert_eq!(encrypt(item).await, Ok(()));
+    let failed = item.replace('}', r#","error":"e"}"#);
+    assert_eq!(encrypt(&failed).await, Err(Failure::Refused));
     for other in [
         r#"{"ciphertext":"vault:v2:QUJD","key_version":1}"#,
         r#"{"ciphertext":"vault:v02:QUJD","key_version":2}"#,
         r#"{"ciphertext":"QUJD","key_version":2}"#,
+        "",
+        &format!("{item},{item}"),
     ] {
         assert_eq!(encrypt(other).await, Err(Failure::Unreadable), "{other}");
     }

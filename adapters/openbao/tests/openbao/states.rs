@@ -16,7 +16,7 @@ use bronzeward_words::id::ClusterId;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use crate::common::{Clients, cluster, created, path_in, shared, string, text};
+use crate::common::{Clients, artifact_of, cluster, created, path_in, shared, string, text};
 
 /// Things that exist, so that only the provider's state decides an outcome.
 pub struct Sample {
@@ -42,9 +42,7 @@ impl Sample {
                 .encrypt_staging(&text("envelope"))
                 .await
                 .unwrap(),
-            artifact: clients
-                .compiler
-                .encrypt_artifact(&text("machine: {}"))
+            artifact: artifact_of(&clients.compiler, &text("machine: {}"))
                 .await
                 .unwrap(),
         }
@@ -120,10 +118,7 @@ pub async fn outcomes(c: &Clients, s: &Sample) -> Vec<(&'static str, Result<(), 
             "generation",
             c.compiler.read_generation(&s.path, 1).await.map(drop),
         ),
-        (
-            "artifact",
-            c.compiler.encrypt_artifact(&value).await.map(drop),
-        ),
+        ("artifact", artifact_of(&c.compiler, &value).await.map(drop)),
         (
             "executor talos",
             c.executor.read_talos_access(s.cluster).await.map(drop),

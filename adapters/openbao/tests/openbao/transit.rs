@@ -10,7 +10,7 @@ use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::canonical::DigestKey;
 use serde_json::json;
 
-use crate::common::{Clients, shared, text};
+use crate::common::{Clients, artifact_of, shared, text};
 
 #[tokio::test]
 async fn an_artifact_is_opened_by_the_executor_under_its_bound_key_version_only() {
@@ -18,14 +18,10 @@ async fn an_artifact_is_opened_by_the_executor_under_its_bound_key_version_only(
     let clients = Clients::of(&bao);
     let root = bao.root();
     let artifact = "machine:\n  # \u{fc}ber\n".repeat(5_000);
-    let first = clients
-        .compiler
-        .encrypt_artifact(&text(&artifact))
+    let first = artifact_of(&clients.compiler, &text(&artifact))
         .await
         .unwrap();
-    let again = clients
-        .compiler
-        .encrypt_artifact(&text(&artifact))
+    let again = artifact_of(&clients.compiler, &text(&artifact))
         .await
         .unwrap();
     assert_ne!(first, again, "encryption is not deterministic");
@@ -43,7 +39,7 @@ async fn an_artifact_is_opened_by_the_executor_under_its_bound_key_version_only(
     assert_eq!(opened(first.clone(), 2).await, Err(Failure::Integrity));
 
     root.rotate_key("bw-artifact").await.unwrap();
-    let second = clients.compiler.encrypt_artifact(&text("x")).await.unwrap();
+    let second = artifact_of(&clients.compiler, &text("x")).await.unwrap();
     assert_eq!(second.key_version(), 2);
     assert_eq!(opened(first.clone(), 1).await.as_ref(), Ok(&artifact));
     root.configure_key("bw-artifact", json!({ "min_decryption_version": 2 }))
@@ -76,7 +72,7 @@ async fn an_artifact_is_opened_by_the_executor_under_its_bound_key_version_only(
 
     // The key deleted, nothing makes it again and nothing opens what it closed.
     root.delete_key("bw-artifact").await.unwrap();
-    let encrypted = clients.compiler.encrypt_artifact(&text("x")).await;
+    let encrypted = artifact_of(&clients.compiler, &text("x")).await;
     assert!(
         matches!(encrypted, Err(Failure::Denied | Failure::Refused)),
         "{encrypted:?}"
@@ -223,12 +219,29 @@ async fn a_digest_names_its_key_version_and_is_recomputed_under_it_after_a_rotat
     );
 }
 
+/// More of them than the provider takes in one request.
+#[tokio::test]
+async fn many_artifacts_are_each_of_their_own_configuration() {
+    let clients = Clients::of(shared());
+    let configurations: Vec<Plaintext> = (0..1100).map(|n| text(&format!("n: {n}"))).collect();
+    let artifacts = clients.compiler.encrypt_artifacts(&configurations).await;
+    let artifacts = artifacts.unwrap();
+    assert_eq!(artifacts.len(), configurations.len());
+    for at in [0, 399, 400, 1099] {
+        let (artifact, executor) = (&artifacts[at], &clients.executor);
+        let opened = executor
+            .decrypt_artifact(artifact, artifact.key_version())
+            .await;
+        assert!(opened.ok().unwrap().same(&configurations[at]), "{at}");
+    }
+}
+
 /// The last bytes below the provider's limit would encrypt and never open again.
 #[tokio::test]
 async fn the_largest_plaintext_that_is_encrypted_is_opened_again() {
     let clients = Clients::of(shared());
     let largest = text(&"x".repeat(25_165_772));
-    let closed = clients.compiler.encrypt_artifact(&largest).await.unwrap();
+    let closed = artifact_of(&clients.compiler, &largest).await.unwrap();
     let version = closed.key_version();
     let opened = clients
         .executor
@@ -239,7 +252,7 @@ async fn the_largest_plaintext_that_is_encrypted_is_opened_again() {
     assert!(opened.same(&largest));
     let more = text(&"x".repeat(25_165_773));
     assert_eq!(
-        clients.compiler.encrypt_artifact(&more).await,
+        artifact_of(&clients.compiler, &more).await,
         Err(Failure::TooLarge)
     );
 }

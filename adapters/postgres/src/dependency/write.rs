@@ -14,6 +14,7 @@ use crate::convert::{Out, one};
 use crate::dependency::About;
 use crate::schema::{dependency_monitor, dependency_status};
 use crate::store::PgTx;
+use crate::stored::listed::Cells;
 use crate::stored::raw::Encode;
 use crate::stored::{Assigned, insert};
 use crate::time::Stamp;
@@ -23,17 +24,22 @@ diesel::define_sql_function! {
     fn greatest(one: Timestamptz, other: Timestamptz) -> Timestamptz;
 }
 
-/// One statement per row: an INSERT that waits for a concurrent publication's row keeps the order
-/// in which every publication seeds.
+/// Rows are inserted in the order given, so publications that wait for each other's do so in one
+/// order.
 impl InsertWith<Vec<Seed>, DbTime> for PgTx {
     async fn insert_with(&mut self, seeds: &Vec<Seed>, at: &DbTime) -> Out<()> {
+        let mut rows = Vec::with_capacity(seeds.len());
         for row in Seed::rows(seeds, *at) {
-            let provider = dependency_status::provider.eq(if row.kv { "kv" } else { "transit" });
-            let insert =
-                diesel::insert_into(dependency_status::table).values((row.assigned(), provider));
-            self.execute(insert.on_conflict_do_nothing()).await?;
+            let mut cells = Cells::default();
+            row.put(&mut cells);
+            cells.put(
+                dependency_status::provider,
+                if row.kv { "kv" } else { "transit" },
+            );
+            rows.push(cells);
         }
-        Ok(())
+        self.insert_cells("dependency_status", rows, "ON CONFLICT DO NOTHING")
+            .await
     }
 }
 

@@ -13,7 +13,7 @@ use diesel::prelude::*;
 use diesel::upsert::excluded;
 
 use super::digest;
-use crate::convert::{Out, one};
+use crate::convert::Out;
 use crate::guard::{predicate, written};
 use crate::schema::observed_input::{self, dsl};
 use crate::schema::observed_producer;
@@ -118,7 +118,7 @@ impl Set<Whole, NewInput> for PgTx {
             .do_update();
         // The body is sent once.
         let statement = taken.set((input.assigned(), dsl::body.eq(excluded(dsl::body))));
-        one(self.execute(statement).await?)
+        self.post_one(statement).await
     }
 }
 
@@ -137,8 +137,7 @@ impl Save<InputKey, InputEnd> for PgTx {
 impl Set<InputKey, BodyCleared> for PgTx {
     async fn set(&mut self, key: InputKey, _: BodyCleared) -> Out<()> {
         let cleared = (dsl::body.eq(None::<String>), dsl::body_bytes.eq(0));
-        one(self
-            .execute(diesel::update(receipt(key)).set(cleared))
-            .await?)
+        let update = diesel::update(receipt(key)).set(cleared);
+        self.post_one(update).await
     }
 }

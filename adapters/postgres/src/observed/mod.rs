@@ -22,7 +22,7 @@ use bronzeward_words::observed::{Coverage, FailureCode};
 use diesel::prelude::*;
 use sha2::{Digest, Sha256};
 
-use crate::convert::{Out, fault, one};
+use crate::convert::{Out, one};
 use crate::load_locked;
 use crate::schema::observed_state;
 use crate::store::{Access, PgRows, PgTx};
@@ -99,18 +99,14 @@ impl Set<TheObserved, ObservedState> for PgTx {
     }
 }
 
-impl<M: Access> Find<DesiredIn, (MachineId, serde_json::Value)> for PgRows<M> {
-    async fn find(&mut self, of: &DesiredIn) -> Out<Vec<(MachineId, serde_json::Value)>> {
+impl<M: Access> Find<DesiredIn, (MachineId, String)> for PgRows<M> {
+    async fn find(&mut self, of: &DesiredIn) -> Out<Vec<(MachineId, String)>> {
         use crate::schema::release_machine::dsl;
         let query = dsl::release_machine
             .filter(dsl::release_id.eq(of.0.to_string()))
             .filter(dsl::desired.is_not_null())
             .order(dsl::machine_id)
             .select((dsl::machine_id, dsl::desired.assume_not_null()));
-        let rows: Vec<(MachineId, String)> = self.rows(query).await?;
-        let each = rows.into_iter().map(|(machine, text)| {
-            Ok((machine, serde_json::from_str(&text).map_err(|_| fault())?))
-        });
-        each.collect()
+        self.rows(query).await
     }
 }

@@ -79,13 +79,14 @@ impl<M: Access> PgRows<M> {
         let query = plan_cancellation::table
             .filter(plan_cancellation::plan_id.eq_any(ids))
             .select(plan_cancellation::plan_id);
-        let cancelled: Vec<PlanId> = self.rows(query).await?;
+        let cancelled = self.ask(query)?;
         let ids = raws(found.iter().filter_map(|(_, state)| state.approval));
         let query = approval::table
             .inner_join(principal::table)
             .filter(approval::id.eq_any(ids))
             .select((approval::id, (Approval::COLUMNS, principal::revoked_at)));
         let approvals: Vec<(ApprovalId, (Approval, Option<DbTime>))> = self.rows(query).await?;
+        let cancelled: Vec<PlanId> = self.answer(cancelled).await?;
         let mut approvals = BTreeMap::from_iter(approvals);
         let rows = found.into_iter().map(|(record, state)| {
             let approval = state.approval.and_then(|id| approvals.remove(&id));
@@ -150,11 +151,12 @@ impl Lock<ApprovalId, ApprovalRow> for PgTx {
             .filter(approval::id.eq_any(raws(ids)))
             .order(approval::id)
             .select(approval::id);
-        let held: Vec<ApprovalId> = load_locked!(self.rows, query, mode)?;
+        let held = load_locked!(self.ask, query, mode)?;
         let query = approval_revocation::table
-            .filter(approval_revocation::approval_id.eq_any(raws(&held)))
+            .filter(approval_revocation::approval_id.eq_any(raws(ids)))
             .select(approval_revocation::approval_id);
         let revoked: Vec<ApprovalId> = self.rows(query).await?;
+        let held: Vec<ApprovalId> = self.answer(held).await?;
         let row = |id| ApprovalRow {
             id,
             revoked: revoked.contains(&id),

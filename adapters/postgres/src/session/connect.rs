@@ -1,8 +1,8 @@
 //! From settings to a session with the primary: one server after the other, TLS, login, limits.
 
+use std::collections::HashMap;
 use std::time::Duration;
 
-use diesel_async::AsyncPgConnection;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::task::AbortHandle;
 use tokio::time::Instant;
@@ -20,7 +20,9 @@ const GRACE: Duration = Duration::from_secs(5);
 
 /// One connection. Dropping it ends the session at the server.
 pub struct Session {
-    pub(crate) connection: AsyncPgConnection,
+    pub(crate) client: tokio_postgres::Client,
+    /// By their text.
+    pub(super) prepared: HashMap<String, tokio_postgres::Statement>,
     pub(crate) wire: Wire,
     driver: AbortHandle,
     answer: Duration,
@@ -158,7 +160,8 @@ impl Session {
             closing.close();
         });
         let driver = driver.abort_handle();
-        let asked = settings.limits.statements() + "SELECT pg_is_in_recovery()";
+        let asked =
+            settings.limits.statements() + "SET TIME ZONE 'UTC'; SELECT pg_is_in_recovery()";
         let answers = client.simple_query(&asked).await;
         let answers = answers.map_err(|_| error::login(&wire))?;
         let standby = answers.iter().any(|answer| match answer {
@@ -168,11 +171,9 @@ impl Session {
         if standby {
             return Err(ConnectError::Standby);
         }
-        let connection = AsyncPgConnection::try_from(client)
-            .await
-            .map_err(|_| error::login(&wire))?;
         Ok(Self {
-            connection,
+            client,
+            prepared: HashMap::new(),
             wire,
             driver,
             answer: settings.answer,

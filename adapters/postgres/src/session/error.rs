@@ -65,10 +65,10 @@ pub(super) fn login(wire: &Wire) -> ConnectError {
 }
 
 /// Classifies a failed BEGIN: a server that has become a standby refuses to write there.
-pub fn begin(error: &diesel::result::Error, wire: &Wire) -> StoreError {
+pub fn begin(wire: &Wire) -> StoreError {
     match wire.error() {
         Some(server) if server.code == "0A000" => demoted(&server.code),
-        _ => statement(error, wire),
+        _ => statement(wire),
     }
 }
 
@@ -77,27 +77,17 @@ fn demoted(sqlstate: &str) -> StoreError {
     StoreError::Unavailable
 }
 
-/// Classifies a failed statement; `error` is diesel's, and only its kind is used.
-pub fn statement(error: &diesel::result::Error, wire: &Wire) -> StoreError {
-    use diesel::result::{DatabaseErrorKind, Error};
-    match (wire.error(), error) {
-        (Some(server), _) => {
-            // Nothing good comes from this session any more, whoever rolls back on it.
-            if server.fatal || matches!(server.code.as_str(), "25006" | "26000") {
-                wire.close();
-            }
-            server_error(&server)
-        }
-        (None, Error::DatabaseError(kind, _)) => match kind {
-            DatabaseErrorKind::UnableToSendCommand | DatabaseErrorKind::ClosedConnection => {
-                tracing::warn!("the database connection was lost");
-                StoreError::Unavailable
-            }
-            _ => fault("an answer without its SQLSTATE"),
-        },
-        // The row did not have the form the schema gives it, or the query could not be built.
-        (None, _) => fault("a query or a row of an unexpected form"),
+/// Classifies a failed statement.
+pub fn statement(wire: &Wire) -> StoreError {
+    let Some(server) = wire.error() else {
+        tracing::warn!("the database connection was lost");
+        return StoreError::Unavailable;
+    };
+    // Nothing good comes from this session any more, whoever rolls back on it.
+    if server.fatal || matches!(server.code.as_str(), "25006" | "26000") {
+        wire.close();
     }
+    server_error(&server)
 }
 
 /// Classifies a failed COMMIT. Only an ordinary error says that nothing was committed: a

@@ -6,7 +6,9 @@ mod address;
 mod connect;
 mod dial;
 pub mod error;
+pub(crate) mod exchange;
 mod place;
+pub mod statement;
 mod tls;
 mod verifier;
 pub mod wire;
@@ -109,6 +111,8 @@ impl Pool {
         };
         let sessions = managed::Pool::builder(manager)
             .max_size(settings.connections)
+            // The session that was used last has the most statements prepared.
+            .queue_mode(managed::QueueMode::Lifo)
             .wait_timeout(Some(settings.wait))
             .runtime(deadpool::Runtime::Tokio1)
             .build()

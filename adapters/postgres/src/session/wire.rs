@@ -1,10 +1,9 @@
 //! What the server said last on a connection: its error's SQLSTATE, its command tag, its
 //! transaction status.
 //!
-//! The libraries above drop all three: diesel-async reports a deadlock as unknown, and
-//! tokio-postgres answers a COMMIT that was a ROLLBACK with success. The bytes pass through
-//! here on their way up, and the message headers are read. Texts of messages and rows are
-//! passed on unread.
+//! tokio-postgres answers a COMMIT that was a ROLLBACK with success, and says "closed" where the
+//! server said why. The bytes pass through here on their way up, and the message headers are read.
+//! Texts of messages and rows are passed on unread.
 
 use std::io;
 use std::pin::Pin;
@@ -91,7 +90,13 @@ impl Wire {
     fn message(&self, kind: u8, body: &[u8]) {
         let mut seen = self.seen();
         match kind {
-            b'E' => seen.error = Some(server_error(body)),
+            b'E' => {
+                // What was sent behind a statement that failed fails for that reason alone.
+                let error = server_error(body);
+                if error.fatal || seen.error.is_none() {
+                    seen.error = Some(error);
+                }
+            }
             b'C' => seen.tag = Some(text(body.strip_suffix(&[0]).unwrap_or(body))),
             b'Z' => {
                 seen.status = match body.first() {

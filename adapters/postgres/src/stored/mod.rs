@@ -2,19 +2,21 @@
 //!
 //! How one value is spelled in its columns is in `spelling.rs`.
 
+pub(crate) mod listed;
 pub(crate) mod raw;
 pub(crate) mod spelling;
 
 use bronzeward_engine::ports::store::{Page, Paged};
 use diesel::query_builder::Query;
 use diesel::query_dsl::methods::LimitDsl;
-use diesel_async::AsyncPgConnection;
-use diesel_async::methods::LoadQuery;
 use futures::future::BoxFuture;
 
 use crate::convert::Out;
+use crate::session::Pool;
+use crate::session::statement::Load;
 use crate::store::{Access, PgRows};
 use crate::stored::raw::{Decode, Raw, RawOf, Sql};
+use crate::tx::Asked;
 
 /// A record that is read from columns of one table.
 pub(crate) trait Stored {
@@ -26,6 +28,7 @@ pub(crate) trait Stored {
 pub(crate) trait Assigned {
     type Values;
     fn assigned(&self) -> Self::Values;
+    fn put(&self, row: &mut listed::Cells);
 }
 
 /// A record's columns as they are loaded, for one that needs more to be whole.
@@ -114,6 +117,10 @@ macro_rules! stored {
             fn assigned(&self) -> Self::Values {
                 ($($crate::stored::field!(assign $table $name $($columns)?, self.$name),)+)
             }
+
+            fn put(&self, row: &mut $crate::stored::listed::Cells) {
+                $($crate::stored::listed::cells!(row $table $name $($columns)?, self.$name);)+
+            }
         }
     };
 }
@@ -142,7 +149,7 @@ pub(crate) use changes;
 macro_rules! insert {
     ($tx:ident, $table:ident, $values:expr) => {{
         let insert = diesel::insert_into($crate::schema::$table::table).values($values);
-        $tx.execute(insert).await.map(drop)
+        $tx.post(insert).await
     }};
     ($tx:ident, $table:ident for $item:pat in $items:expr => $values:tt) => {{
         let mut rows = Vec::new();
@@ -170,7 +177,7 @@ macro_rules! replace {
         let values = $crate::stored::values!($table $values);
         let insert = diesel::insert_into($crate::schema::$table::table);
         let insert = insert.values((key.eq($key), values.clone()));
-        $crate::convert::one($tx.execute(insert.on_conflict(key).do_update().set(values)).await?)
+        $tx.post_one(insert.on_conflict(key).do_update().set(values)).await
     }};
 }
 
@@ -225,11 +232,41 @@ macro_rules! narrow {
 
 pub(crate) use narrow;
 
+impl Pool {
+    /// [`PgRows::rows`] of a query that is a transaction by itself.
+    pub(crate) fn rows<'a, T, Q>(&'a self, query: Q) -> BoxFuture<'a, Out<Vec<T>>>
+    where
+        Q: Query<SqlType: Sql> + Load<Raw<Q::SqlType>> + Send + 'a,
+        T: Decode<Raw<Q::SqlType>> + 'a,
+    {
+        let rows = self.read_alone(query);
+        Box::pin(async { rows.await?.into_iter().map(T::decode).collect() })
+    }
+}
+
 impl<M: Access> PgRows<M> {
+    /// Queues a query, so that it shares a round trip with the next one.
+    pub(crate) fn ask<Q>(&mut self, query: Q) -> Out<Asked<Raw<Q::SqlType>>>
+    where
+        Q: Query<SqlType: Sql> + Load<Raw<Q::SqlType>>,
+    {
+        self.tx.ask(query)
+    }
+
+    /// [`Self::rows`] of a query that was asked.
+    pub(crate) fn answer<'a, T, R>(&'a mut self, asked: Asked<R>) -> BoxFuture<'a, Out<Vec<T>>>
+    where
+        R: Send + 'static,
+        T: Decode<R> + 'a,
+    {
+        let rows = self.tx.answer(asked);
+        Box::pin(async { rows.await?.into_iter().map(T::decode).collect() })
+    }
+
     /// What a query selects, as the engine's types.
     pub(crate) fn rows<'a, T, Q>(&'a mut self, query: Q) -> BoxFuture<'a, Out<Vec<T>>>
     where
-        Q: Query<SqlType: Sql> + LoadQuery<'a, AsyncPgConnection, Raw<Q::SqlType>> + Send + 'a,
+        Q: Query<SqlType: Sql> + Load<Raw<Q::SqlType>>,
         T: Decode<Raw<Q::SqlType>> + 'a,
     {
         let rows = self.load(query);
@@ -243,11 +280,7 @@ impl<M: Access> PgRows<M> {
         page: &Page<K>,
     ) -> BoxFuture<'a, Out<Paged<T>>>
     where
-        Q: Query<SqlType: Sql>
-            + LoadQuery<'a, AsyncPgConnection, Raw<Q::SqlType>>
-            + LimitDsl<Output = Q>
-            + Send
-            + 'a,
+        Q: Query<SqlType: Sql> + Load<Raw<Q::SqlType>> + LimitDsl<Output = Q>,
         T: Decode<Raw<Q::SqlType>> + 'a,
     {
         let limit = page.limit;
@@ -258,7 +291,7 @@ impl<M: Access> PgRows<M> {
     /// The first of [`Self::rows`]. The query limits itself where more could match.
     pub(crate) fn row<'a, T, Q>(&'a mut self, query: Q) -> BoxFuture<'a, Out<Option<T>>>
     where
-        Q: Query<SqlType: Sql> + LoadQuery<'a, AsyncPgConnection, Raw<Q::SqlType>> + Send + 'a,
+        Q: Query<SqlType: Sql> + Load<Raw<Q::SqlType>>,
         T: Decode<Raw<Q::SqlType>> + 'a,
     {
         let row = self.optional(query);

@@ -1,6 +1,7 @@
 //! Tests of the schema and of the plumbing on a real PostgreSQL.
 
 mod catalogue;
+mod deferring;
 mod dependency;
 mod guards;
 pub mod heads;

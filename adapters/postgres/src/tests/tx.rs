@@ -110,8 +110,8 @@ async fn a_read_alone_gives_its_session_back_and_a_failed_one_ends_it() {
     let pool = support::pool(&database, 1);
     let pid = "SELECT pg_backend_pid()::bigint AS number";
     let alone = async |sql: &str| {
-        let row = pool.read_one::<Number, _>(diesel::sql_query(sql.to_owned()));
-        row.await.map(|row| row.number)
+        let row = pool.read_alone::<Number>(diesel::sql_query(sql.to_owned()));
+        row.await.map(|rows| rows[0].number)
     };
     let first = alone(pid).await.expect("a pid");
     assert_eq!(alone(pid).await, Ok(first));
@@ -296,7 +296,7 @@ async fn a_pinned_session_keeps_its_lock_across_transactions() {
     assert_eq!(one.try_lock(lock).await, Ok(true));
     let mut tx = one.begin(Mode::Write).await.expect("a transaction");
     let query = diesel::sql_query("SELECT 1::bigint AS number WHERE $1 <> ''").bind::<Text, _>("a");
-    tx.one::<Number, _>(query).await.expect("a row");
+    tx.one::<Number>(query).await.expect("a row");
     let mut one = tx.commit_pinned().await.expect("a commit");
     assert_eq!(two.try_lock(lock).await, Ok(false));
     assert_eq!(one.unlock(lock).await, Ok(true));

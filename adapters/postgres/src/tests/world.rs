@@ -119,6 +119,10 @@ impl AlertSink for Nobody {
 }
 
 impl HumanTokens for Nobody {
+    fn named(&self, _: &str) -> Option<(String, String)> {
+        match *self {}
+    }
+
     async fn verify(&self, _: &str, _: DbTime) -> Result<HumanClaims, HumanTokenRefusal> {
         match *self {}
     }
@@ -163,7 +167,7 @@ impl CompilerSecrets for Nobody {
         match *self {}
     }
 
-    async fn encrypt_artifact(&self, _: &Plaintext) -> Result<Ciphertext, Failure> {
+    async fn encrypt_artifacts(&self, _: &[Plaintext]) -> Result<Vec<Ciphertext>, Failure> {
         match *self {}
     }
 }
@@ -258,6 +262,15 @@ impl Renderer for Nobody {
     }
 
     async fn compose(&self, _: &Plaintext, _: &[Plaintext]) -> Result<Plaintext, RenderError> {
+        match *self {}
+    }
+
+    async fn compose_and_validate(
+        &self,
+        _: &Plaintext,
+        _: &[Plaintext],
+        _: Platform,
+    ) -> Result<(Plaintext, Option<Validation>), RenderError> {
         match *self {}
     }
 

@@ -1,5 +1,7 @@
 //! Compares the text that a node shows with Applied, between its reading and the reading's record.
 
+use std::collections::BTreeMap;
+
 use bronzeward_core::drift::{Cause, TextDifference};
 use bronzeward_core::node_observation::{Observation, Read, Started};
 use bronzeward_machineconfig::changes::cause::suspect;
@@ -14,7 +16,9 @@ use bronzeward_words::talos::Contract;
 use crate::plan::applied;
 use crate::ports::node::NodeObservation;
 use crate::ports::renderer::{RenderError, Renderer};
-use crate::ports::store::{LastObservation, Snapshot, Store, StoreError, StoreReads};
+use crate::ports::store::{
+    LastConfigurations, LastObservation, Snapshot, Store, StoreError, StoreReads,
+};
 use crate::rows::MachineRow;
 use crate::world::{Db, World};
 
@@ -74,33 +78,40 @@ pub(crate) async fn note<W: World>(
     configuration.differs(TextDifference { from, cause });
 }
 
-/// A publication waits for no renderer here: its reading repeats what is known of the same text.
-/// For a machine that holds Applied's bytes nothing is asked.
+/// A publication waits for no renderer here: its readings repeat what is known of the same text.
+/// For machines that hold Applied's bytes nothing is asked.
 pub(crate) async fn carry_over<S: StoreReads>(
     rows: &mut S,
-    machine: &MachineRow,
-    observation: &mut Observation,
+    machines: &BTreeMap<MachineId, MachineRow>,
+    observations: &mut [Observation],
 ) -> Result<(), StoreError> {
-    if observation.started.purpose == Purpose::Publication
-        && let Read::Value(read) = &mut observation.values.configuration
-        && let Some(applied) = applied(machine).filter(|applied| applied.digest != read.digest)
-    {
-        read.difference = known(rows, machine.id, read.digest, applied.digest).await?;
+    let mut differing = BTreeMap::new();
+    for observation in observations {
+        let machine = observation.started.machine;
+        if observation.started.purpose == Purpose::Publication
+            && let Read::Value(read) = &mut observation.values.configuration
+            && let Some(applied) = machines.get(&machine).and_then(applied)
+            && applied.digest != read.digest
+        {
+            differing.insert(machine, (read, applied.digest));
+        }
+    }
+    if differing.is_empty() {
+        return Ok(());
+    }
+    let of = LastConfigurations(differing.keys().copied().collect());
+    for last in rows.find(&of).await? {
+        if let Some((read, applied)) = differing.remove(&last.started.machine) {
+            read.difference = known(&last, read.digest, applied);
+        }
     }
     Ok(())
 }
 
-/// What the machine's last reading found, if that was of these two texts.
-async fn known<S: StoreReads>(
-    rows: &mut S,
-    machine: MachineId,
-    shown: ConfigDigest,
-    applied: ConfigDigest,
-) -> Result<Option<TextDifference>, StoreError> {
-    let last = rows.read(LastObservation::OfConfiguration(machine)).await?;
-    let same = last.filter(|last| last.digest() == Some(shown));
-    let found = same.and_then(|last| last.difference());
-    Ok(found.filter(|found| found.from == applied))
+/// What a machine's last reading found, if that was of these two texts.
+fn known(last: &Observation, shown: ConfigDigest, applied: ConfigDigest) -> Option<TextDifference> {
+    let found = last.difference().filter(|_| last.digest() == Some(shown));
+    found.filter(|found| found.from == applied)
 }
 
 /// None where there is nothing to compare.
@@ -123,7 +134,10 @@ async fn recorded<S: StoreReads>(
     {
         return Ok(None);
     }
-    if let Some(known) = known(rows, started.machine, shown, applied.digest).await? {
+    let last = rows
+        .read(LastObservation::OfConfiguration(started.machine))
+        .await?;
+    if let Some(known) = last.and_then(|last| known(&last, shown, applied.digest)) {
         return Ok(Some(Recorded::Difference(known)));
     }
     let release = rows

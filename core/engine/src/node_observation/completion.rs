@@ -1,42 +1,50 @@
 //! What a reading showed, recorded beside its entry.
 
+use std::collections::BTreeMap;
+
 use bronzeward_core::node_observation::{Observation, Started, Unread, Values};
 use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::Data;
 
+use super::{Machines, entry};
 use crate::drift::difference::carry_over;
-use crate::ports::store::StoreTx;
-use crate::rows::MachineRow;
-use crate::timeline::Log;
-use crate::tx::OpenTx;
+use crate::ports::store::{StoreError, StoreTx};
 
-/// Appends a completion's entry and writes its row, in a transaction that holds the machine
-/// FOR UPDATE: the part a drift or a completion embeds in its own.
-pub(crate) async fn record_completion<T: StoreTx>(
-    open: &mut OpenTx<T>,
-    machine: &MachineRow,
-    started: &Started,
-    values: &Values,
+/// Appends the entries of readings that have ended and writes their rows, in a transaction that
+/// holds their machines FOR UPDATE.
+pub(super) async fn record_completions<T: StoreTx>(
+    rows: &mut T,
+    machines: &Machines,
+    read: &[(Started, Values)],
     at: DbTime,
-) -> Result<Observation, crate::ports::store::StoreError> {
-    let data = Data::Observation {
-        observation: started.id,
-        purpose: started.purpose,
-        basis: started.basis,
-        access: values.access.clone(),
-        unread: unread(values),
-    };
-    let log = Log::new(open.rows(), machine.id, &started.controller, at);
-    let revision = log.about(started.plan).append(&data).await?;
-    let mut observation = Observation {
-        started: started.clone(),
-        revision,
-        at,
-        values: values.clone(),
-    };
-    carry_over(open.rows(), machine, &mut observation).await?;
-    open.rows().insert(&observation).await?;
-    Ok(observation)
+) -> Result<Vec<Observation>, StoreError> {
+    let mut entries = BTreeMap::new();
+    for (started, values) in read {
+        let data = Data::Observation {
+            observation: started.id,
+            purpose: started.purpose,
+            basis: started.basis,
+            access: values.access.clone(),
+            unread: unread(values),
+        };
+        let entry = entry(&data, &started.controller, started.plan, at);
+        entries.insert(started.machine, entry);
+    }
+    let mut revisions = rows.append_entries(&entries).await?;
+    let mut observations = Vec::with_capacity(read.len());
+    for (started, values) in read {
+        observations.push(Observation {
+            started: started.clone(),
+            revision: revisions
+                .remove(&started.machine)
+                .ok_or(StoreError::Fault)?,
+            at,
+            values: values.clone(),
+        });
+    }
+    carry_over(rows, machines, &mut observations).await?;
+    rows.insert(&observations).await?;
+    Ok(observations)
 }
 
 /// What was not read, by its member.

@@ -7,7 +7,9 @@
 mod begin;
 mod completion;
 mod read;
+mod together;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bronzeward_core::fence::Fence;
@@ -15,17 +17,18 @@ use bronzeward_core::machine::Endpoint;
 use bronzeward_core::node_observation::{Observation, Started, Values};
 use bronzeward_core::principal::{By, Controller};
 use bronzeward_core::time::DbTime;
+use bronzeward_core::timeline::Data;
 use bronzeward_machineconfig::secret::Plaintext;
 use bronzeward_words::Purpose;
 use bronzeward_words::id::{ClusterId, MachineId, ObservationId, OperationId, PlanId};
 
-pub(crate) use completion::record_completion;
+use completion::record_completions;
 pub use completion::unread;
 
 use crate::drift;
 use crate::ports::Alert;
 use crate::ports::node::{Asked, ReadLimits};
-use crate::ports::store::{LockMode, StoreTx};
+use crate::ports::store::{LockMode, NewEntry, Select, StoreError, StoreTx};
 use crate::rows::{MachineRow, OperationRow};
 pub use crate::talos_access::Accessed;
 use crate::timeline::Log;
@@ -75,6 +78,9 @@ struct Begun {
     cluster: ClusterId,
     asked: Asked,
 }
+
+/// The machines of a reading's transaction, as they are under their locks.
+type Machines = BTreeMap<MachineId, MachineRow>;
 
 /// A reading that was taken to detect drift.
 pub struct Detected {
@@ -197,10 +203,14 @@ impl<W: World> Observer<W> {
         values: Values,
         fence: Option<&Fence>,
     ) -> Result<(Observation, Option<Alert>), Failure<Refusal>> {
+        let admitting = Admitting::of(&started, fence);
+        let read = [(started, values)];
         let committed = transact(self.db.store(), Kind::Job, async |tx| {
-            let (mut open, machine, at) =
-                self.admitted(tx, &Admitting::of(&started, fence)).await?;
-            let observation = record_completion(&mut open, &machine, &started, &values, at).await?;
+            let (mut open, machines, at) = self.admitted(tx, &admitting).await?;
+            let mut recorded = record_completions(open.rows(), &machines, &read, at).await?;
+            let observation = recorded.pop().ok_or(StoreError::Fault)?;
+            let started = &observation.started;
+            let machine = machines.get(&started.machine).ok_or(StoreError::Fault)?;
             let mut log = Log {
                 rows: open.rows(),
                 machine: machine.id,
@@ -209,7 +219,7 @@ impl<W: World> Observer<W> {
                 epoch: started.controller.epoch,
                 at,
             };
-            let alert = drift::observed(&self.db.rules(), &mut log, &machine, &observation).await?;
+            let alert = drift::observed(&self.db.rules(), &mut log, machine, &observation).await?;
             open.done((observation, alert))
         })
         .await?;
@@ -223,23 +233,32 @@ impl<W: World> Observer<W> {
         values: Values,
         fence: Option<&Fence>,
     ) -> Result<Observation, Failure<Refusal>> {
+        let admitting = Admitting::of(&started, fence);
+        let mut recorded = self.all_completed(&admitting, &[(started, values)]).await?;
+        recorded.pop().ok_or(Failure::Fault)
+    }
+
+    async fn all_completed(
+        &self,
+        admitting: &Admitting<'_>,
+        read: &[(Started, Values)],
+    ) -> Result<Vec<Observation>, Failure<Refusal>> {
         let committed = transact(self.db.store(), Kind::Job, async |tx| {
-            let (mut open, machine, at) =
-                self.admitted(tx, &Admitting::of(&started, fence)).await?;
-            let observation = record_completion(&mut open, &machine, &started, &values, at).await?;
-            open.done(observation)
+            let (mut open, machines, at) = self.admitted(tx, admitting).await?;
+            let recorded = record_completions(open.rows(), &machines, read, at).await?;
+            open.done(recorded)
         })
         .await?;
         Ok(committed.into_inner())
     }
 
-    /// The locks and the ownership of both transactions: the epoch, the machine, and the
+    /// The locks and the ownership of both transactions: the epoch, the machines, and the
     /// operation where this worker owns one.
     async fn admitted<T: StoreTx>(
         &self,
         tx: crate::tx::Tx<T, crate::tx::level::Start>,
         admitting: &Admitting<'_>,
-    ) -> Result<(OpenTx<T>, MachineRow, DbTime), Abort<Refusal>> {
+    ) -> Result<(OpenTx<T>, Machines, DbTime), Abort<Refusal>> {
         let (tx, installation) = tx.lock_installation(LockMode::Share).await?;
         // Whether evidence admits anything is the commitment's and the attempt's to compare:
         // a process of any epoch gathers it, and its refusal names the epoch.
@@ -247,15 +266,22 @@ impl<W: World> Observer<W> {
         if !compared && !self.db.admits(installation.epoch) {
             return Err(Refusal::Superseded.into());
         }
-        let (tx, row) = tx.lock_machine(admitting.machine, LockMode::Update).await?;
-        let row = row.ok_or(Refusal::NoMachine)?;
+        let (select, mode) = (Select::Ids(admitting.machines.clone()), LockMode::Update);
+        let (tx, rows) = tx.lock_machines(&select, mode, Some(mode)).await?;
+        let machines: Machines = rows
+            .into_iter()
+            .map(|row| (row.id, row.into_row()))
+            .collect();
+        if machines.len() != admitting.machines.len() {
+            return Err(Refusal::NoMachine.into());
+        }
         let (Some(fence), Some(operation)) = (admitting.fence, admitting.operation) else {
             let (open, at) = tx.open_at().await?;
-            return Ok((open, row.into_row(), at));
+            return Ok((open, machines, at));
         };
         let operations = std::iter::once(operation).collect();
-        // A publication reads several machines at once, and its job's lease is extended meanwhile.
-        // Its commit compares whose readings they are.
+        // A job's lease is extended while the rows of all its machines are written. Its commit
+        // compares whose readings they are.
         let mode = match admitting.purpose {
             Purpose::Publication => LockMode::KeyShare,
             _ => LockMode::Update,
@@ -268,7 +294,7 @@ impl<W: World> Observer<W> {
         if !owned {
             return Err(Refusal::NotOwner.into());
         }
-        Ok((open, row.into_row(), at))
+        Ok((open, machines, at))
     }
 
     fn controller(&self, fence: Option<&Fence>) -> Controller {
@@ -284,29 +310,35 @@ impl<W: World> Observer<W> {
     }
 }
 
-/// What admits a reading's transactions: its purpose, its machine, and the operation that its
-/// worker owns.
+/// An entry of a reading, by its controller and on behalf of its plan.
+fn entry(data: &Data, by: &Controller, plan: Option<PlanId>, at: DbTime) -> NewEntry {
+    let entry = NewEntry::of(data, By::Controller(by.clone()), by.epoch, None, at);
+    NewEntry { plan, ..entry }
+}
+
+/// What admits the transactions of readings: their purpose, their machines, and the operation that
+/// their worker owns.
 struct Admitting<'a> {
     purpose: Purpose,
-    machine: MachineId,
+    machines: BTreeSet<MachineId>,
     operation: Option<OperationId>,
     fence: Option<&'a Fence>,
 }
 
 impl<'a> Admitting<'a> {
-    const fn of(started: &Started, fence: Option<&'a Fence>) -> Self {
+    fn of(started: &Started, fence: Option<&'a Fence>) -> Self {
         Self {
             purpose: started.purpose,
-            machine: started.machine,
+            machines: BTreeSet::from([started.machine]),
             operation: started.operation,
             fence,
         }
     }
 
-    const fn wanted(wanted: &'a Wanted) -> Self {
+    fn wanted(wanted: &'a Wanted) -> Self {
         Self {
             purpose: wanted.purpose,
-            machine: wanted.machine,
+            machines: BTreeSet::from([wanted.machine]),
             operation: wanted.operation,
             fence: wanted.fence.as_ref(),
         }

@@ -96,14 +96,16 @@ impl<W: World> Observer<W> {
         let (access, limits) = (&accessed.access, self.limits);
         let reading = self.reader.observe(access, started.endpoint, asked, limits);
         let mut seen = reading.await;
+        self.make_use_of(started, &mut seen).await;
+        seen
+    }
+
+    /// What is done with a node's text and host name, which no record of the reading keeps.
+    pub(super) async fn make_use_of(&self, started: &Started, seen: &mut NodeObservation) {
         if let Some(renderer) = self.renderer.as_deref() {
-            Box::pin(drift::difference::note(
-                &self.db, renderer, started, &mut seen,
-            ))
-            .await;
+            Box::pin(drift::difference::note(&self.db, renderer, started, seen)).await;
         }
         // It does something once for a machine, and every reading would have room for it.
-        Box::pin(take_hostname(&self.db, started.machine, &seen)).await;
-        seen
+        Box::pin(take_hostname(&self.db, started.machine, seen)).await;
     }
 }

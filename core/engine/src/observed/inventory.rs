@@ -45,9 +45,12 @@ impl Inventory {
                 None => {
                     let stored = rows.find(&DesiredIn(release)).await?;
                     let wanted = desired::wanted(modules);
-                    let each = stored.iter();
-                    let each = each.map(|(of, json)| (*of, desired::properties(json, &wanted)));
-                    Arc::new(each.collect())
+                    // One at a time: the trees are many times as large as their texts.
+                    let each = stored.into_iter().map(|(of, text)| {
+                        let json = serde_json::from_str(&text).map_err(|_| StoreError::Fault)?;
+                        Ok((of, desired::properties(&json, &wanted)))
+                    });
+                    Arc::new(each.collect::<Result<_, StoreError>>()?)
                 }
             };
             desired.insert((id, release), of_release);

@@ -55,7 +55,7 @@ impl<W: World> Controller<W> {
             "a plan was committed"
         );
         // What becomes of the operation is no refusal of the plan.
-        if let Err(Stop::Later(why)) = self.carry(&owned, Some(gathered)).await {
+        if let Err(Stop::Later(why)) = self.carry_on(&owned, binding, Some(gathered)).await {
             let operation = owned.operation;
             tracing::warn!(event = "operation-left", %operation, why, "an operation was left");
         }
@@ -92,7 +92,7 @@ impl<W: World> Controller<W> {
             generation = owned.fence.generation.0,
             "an operation whose lease had lapsed was taken over"
         );
-        self.carry(&owned, None).await
+        self.carry(&owned).await
     }
 
     pub(crate) async fn keep(&self, owned: &Owned) -> Result<(), Stop> {
@@ -120,14 +120,20 @@ impl<W: World> Controller<W> {
     }
 
     /// Works on an owned operation while its lease is extended, as far as it goes by itself.
-    pub(crate) async fn carry(
-        &self,
-        owned: &Owned,
-        gathered: Option<Gathered>,
-    ) -> Result<(), Stop> {
-        // What was gathered may have taken a while, and so may what comes.
+    pub(crate) async fn carry(&self, owned: &Owned) -> Result<(), Stop> {
+        // Little may be left of the lease.
         self.keep(owned).await?;
         let binding = self.binding(owned.plan).await?;
+        self.carry_on(owned, &binding, None).await
+    }
+
+    /// [`Self::carry`] under a lease that has just been given or extended.
+    async fn carry_on(
+        &self,
+        owned: &Owned,
+        binding: &Binding,
+        gathered: Option<Gathered>,
+    ) -> Result<(), Stop> {
         let (db, own, lease) = (self.parts.db.clone(), owned.clone(), self.settings.lease);
         let extend = move || {
             let (db, own) = (db.clone(), own.clone());
@@ -136,7 +142,7 @@ impl<W: World> Controller<W> {
         let Parts { tasks, timer, .. } = &self.parts;
         let (every, work) = (
             self.settings.heartbeat(),
-            self.progress(owned, &binding, gathered),
+            self.progress(owned, binding, gathered),
         );
         match leased(&**tasks, timer, every, extend, work).await {
             Some(ended) => ended,

@@ -252,7 +252,7 @@ impl<W: World> Controller<W> {
     async fn attend(self: Arc<Self>, busy: Busy<W>, errand: Errand, now: DbTime) {
         let done = match &errand {
             Errand::Plan(plan) => self.carry_out(plan).await,
-            Errand::Carry(owned) => self.carry(owned, None).await,
+            Errand::Carry(owned) => self.carry(owned).await,
             Errand::TakeOver(row) => self.take_over(row).await,
             Errand::Keep(owned) => self.keep(owned).await,
             Errand::Observe(row) => self.watch(row).await,

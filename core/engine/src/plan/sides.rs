@@ -15,7 +15,7 @@ use bronzeward_words::talos::Contract;
 
 use super::composition::composed;
 use crate::ports::store::{
-    PlannedMachine, ReferenceFilter, ReferenceRow, SourcesOf, StoreError, StoreReads,
+    NamedSourcesOf, PlannedMachine, ReferenceFilter, ReferenceRow, StoreError, StoreReads,
 };
 use crate::rows::MachineRow;
 
@@ -94,7 +94,7 @@ async fn released<S: StoreReads>(
         return Ok(None);
     };
     let heads = match facts.assignment {
-        Some(_) => snapshot.find(&SourcesOf(id)).await?,
+        Some(_) => snapshot.find(&NamedSourcesOf(id)).await?,
         None => Vec::new(),
     };
     Ok(Some(Compiled {

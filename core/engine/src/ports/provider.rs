@@ -263,10 +263,12 @@ pub trait CompilerSecrets: Send + Sync + 'static {
         version: u64,
     ) -> impl Future<Output = Result<Generation, Failure>> + Send;
 
-    fn encrypt_artifact(
+    /// In the order given, not always under one key version. All or none: one failed
+    /// configuration fails the call.
+    fn encrypt_artifacts(
         &self,
-        configuration: &Plaintext,
-    ) -> impl Future<Output = Result<Ciphertext, Failure>> + Send;
+        configurations: &[Plaintext],
+    ) -> impl Future<Output = Result<Vec<Ciphertext>, Failure>> + Send;
 }
 
 /// The executor: opens approved artifacts and reads a cluster's Talos access. Like the

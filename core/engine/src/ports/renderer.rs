@@ -74,6 +74,15 @@ pub trait Renderer: Send + Sync {
         fragments: &[Plaintext],
     ) -> impl Future<Output = Result<Plaintext, RenderError>> + Send;
 
+    /// [`compose`](Self::compose), and what [`validate`](Self::validate) would say of its text,
+    /// for the price of the first. Where there is no validation, `validate` must be asked.
+    fn compose_and_validate(
+        &self,
+        base: &Plaintext,
+        fragments: &[Plaintext],
+        mode: Platform,
+    ) -> impl Future<Output = Result<(Plaintext, Option<Validation>), RenderError>> + Send;
+
     /// What the machinery says of a complete configuration in a platform mode.
     fn validate(
         &self,

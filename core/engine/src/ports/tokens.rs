@@ -26,6 +26,9 @@ pub enum HumanTokenRefusal {
 }
 
 pub trait HumanTokens: Send + Sync + 'static {
+    /// The issuer and subject that a token names, unverified: they say which row to read, no more.
+    fn named(&self, token: &str) -> Option<(String, String)>;
+
     fn verify(
         &self,
         token: &str,

@@ -34,7 +34,5 @@ pub(crate) async fn held_actor<R: Rules, T: StoreTx, L: Before<Principals>>(
     admitted: &Admitted,
 ) -> Result<Tx<T, Principals>, StoreError> {
     let mode = lock_by(rules, Rule::ActorHeld, LockMode::KeyShare);
-    let actor = BTreeMap::from([(admitted.actor.principal, mode)]);
-    let (tx, _) = tx.lock_principals(&actor).await?;
-    Ok(tx)
+    tx.hold_principal(admitted.actor.principal, mode).await
 }

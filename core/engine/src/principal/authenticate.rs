@@ -14,8 +14,7 @@ use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{CallerKind, Role};
 
 use crate::ports::store::{
-    DisplayName, Insert, NewHuman, PrincipalBy, Read, RequestReads, Set, Snapshot, Store,
-    StoreError,
+    DisplayName, Insert, NewHuman, PrincipalBy, Read, Set, Store, StoreError,
 };
 use crate::ports::{HumanTokenRefusal, HumanTokens};
 use crate::request::{EpochRead, Refused, before_request_problem};
@@ -145,8 +144,11 @@ impl<W: World> Authenticator<'_, W> {
             let presented = TokenText::parse(credential).ok_or(SERVICE_REFUSED)?;
             return self.service(&presented).await;
         }
-        let now = self.db.store().clock().await.map_err(unreadable)?;
-        let claims = match self.humans.verify(credential, now).await {
+        // The row comes with the time that the verification needs, and counts only after it.
+        let store = self.db.store();
+        let (issuer, subject) = self.humans.named(credential).unwrap_or_default();
+        let (mut row, mut moment) = store.person(&issuer, &subject).await.map_err(unreadable)?;
+        let claims = match self.humans.verify(credential, moment.now).await {
             Ok(claims) => claims,
             Err(HumanTokenRefusal::Refused(why)) => return Err(NotAuthenticated::Refused(why)),
             Err(HumanTokenRefusal::Unavailable) => {
@@ -155,13 +157,11 @@ impl<W: World> Authenticator<'_, W> {
                 ));
             }
         };
-        let mut snapshot = self.db.store().snapshot().await.map_err(unreadable)?;
-        let row = snapshot
-            .read(PrincipalBy::human(&claims.issuer, &claims.subject))
-            .await
-            .map_err(unreadable)?;
-        let read = EpochRead::from(&snapshot.installation().await.map_err(unreadable)?);
-        snapshot.close().await;
+        if claims.issuer != issuer || claims.subject != subject {
+            let verified = store.person(&claims.issuer, &claims.subject).await;
+            (row, moment) = verified.map_err(unreadable)?;
+        }
+        let read = EpochRead::from(&moment.installation);
         let denied = self.access.denies_human(&claims.issuer, &claims.subject);
         let revoked = row.as_ref().is_some_and(|row| row.revoked_at.is_some());
         if revoked || !self.db.rules().holds(Rule::DeniedSubjects, !denied) {
@@ -183,12 +183,9 @@ impl<W: World> Authenticator<'_, W> {
     }
 
     async fn service(&self, presented: &TokenText) -> Result<Authenticated, NotAuthenticated> {
-        let mut snapshot = self.db.store().snapshot().await.map_err(unreadable)?;
-        let found = snapshot.read(presented.id()).await.map_err(unreadable)?;
-        let now = snapshot.clock().await.map_err(unreadable)?;
-        let read = EpochRead::from(&snapshot.installation().await.map_err(unreadable)?);
-        snapshot.close().await;
-        let (token, owner) = found.ok_or(SERVICE_REFUSED)?;
+        let found = self.db.store().bearer(presented.id()).await;
+        let (token, owner, moment) = found.map_err(unreadable)?.ok_or(SERVICE_REFUSED)?;
+        let (read, now) = (EpochRead::from(&moment.installation), moment.now);
         let name = match &owner.subject {
             Subject::Service { name, .. } => name.clone(),
             Subject::Human { .. } => return Err(SERVICE_REFUSED),

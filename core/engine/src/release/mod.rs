@@ -13,6 +13,7 @@ pub mod preview;
 mod readings;
 pub(crate) mod refusal;
 pub mod request;
+mod reuse;
 mod seal;
 mod snapshot;
 mod together;
@@ -21,6 +22,7 @@ mod unit;
 pub(crate) use compile::{built, installed};
 
 use std::future::Future;
+use std::num::NonZeroUsize;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -59,6 +61,10 @@ pub struct Worker<W: World> {
     pub tasks: Arc<W::Tasks>,
     /// The Transit key that artifacts are encrypted under, by its name.
     pub artifact_key: KeyName,
+    /// Changes with the code that compiles: what another build compiled is compiled again.
+    pub build: &'static str,
+    /// So many machines are compiled while those before them are encrypted.
+    pub batch: NonZeroUsize,
     pub settings: Settings,
 }
 
@@ -171,10 +177,7 @@ impl<W: World> Worker<W> {
         let mut snapshot = snapshot::take(&self.db, owned.bound).await?;
         let evidence = readings::of_machines(self, owned, &mut snapshot).await?;
         let pinned = pins::read(self, &snapshot).await?;
-        let targets: Vec<_> = evidence.iter().map(|reading| reading.target).collect();
-        let compiled = compile::machines(self, &snapshot, &targets, &pinned).await?;
-        let sealed = seal::machines(self, &compiled).await?;
-        let unit = unit::unit(self, owned, &snapshot, &evidence, pinned, compiled, sealed)?;
+        let unit = unit::make(self, owned, &snapshot, &evidence, pinned).await?;
         commit::t3(self, owned, &snapshot, &evidence, &unit).await
     }
 

@@ -18,6 +18,9 @@ use crate::ports::provider::{CompilerSecrets, DependencyMetadata, Failure};
 use crate::ports::store::{Dependency, Seed};
 use crate::world::World;
 
+/// How many calls to the provider are under way at once.
+const AT_ONCE: usize = 8;
+
 /// What is compiled with, and what is recorded of it.
 pub(crate) struct Pinnings {
     pub pins: Pins,
@@ -35,7 +38,7 @@ pub(crate) async fn read<W: World>(
         let dependency = dependencies.get(version).ok_or_else(fault)?;
         work.push(value(worker, version, path, dependency));
     }
-    let values = in_order(work).await?;
+    let values = in_order(AT_ONCE, work).await?;
     let read = snapshot.generations.iter().zip(values);
     let pins = read.map(|((version, path), value)| {
         let cluster = path.cluster;
@@ -76,11 +79,19 @@ async fn value<W: World>(
 
 type Classified = (BTreeMap<Version, Dependency>, Vec<Seed>);
 
+/// When each version of an object was created, as earlier releases found.
+type Recorded<'a> = BTreeMap<(&'a str, i64), &'a str>;
+
 async fn classify<W: World>(worker: &Worker<W>, snapshot: &Snapshot) -> Result<Classified, Stop> {
     let classified_from = worker.now().await?;
+    let mut recorded = Recorded::new();
+    for row in &snapshot.statuses {
+        let version = (row.object.as_str(), row.version);
+        recorded.entry(version).or_insert(&row.created);
+    }
     let generations = snapshot.generations.iter();
-    let work = generations.map(|(version, path)| retained(worker, snapshot, version, path));
-    let retained = in_order(work.collect()).await?;
+    let work = generations.map(|(version, path)| retained(worker, &recorded, version, path));
+    let retained = in_order(AT_ONCE, work.collect()).await?;
     let mut dependencies = BTreeMap::new();
     let mut seeds: BTreeMap<Dependency, Seed> = BTreeMap::new();
     for (version, (dependency, classification)) in snapshot.generations.keys().zip(retained) {
@@ -99,17 +110,14 @@ async fn classify<W: World>(worker: &Worker<W>, snapshot: &Snapshot) -> Result<C
 /// A version's identity and its classification, which says that it is retained.
 async fn retained<W: World>(
     worker: &Worker<W>,
-    snapshot: &Snapshot,
+    recorded: &Recorded<'_>,
     version: &Version,
     path: &GenerationPath,
 ) -> Result<(Dependency, Classification), Stop> {
     let object = path.to_string();
     let number = i64::try_from(version.version).map_err(|_| fault())?;
-    let of_version = snapshot.statuses.iter();
-    let recorded = of_version
-        .filter(|row| row.object == object && row.version == number)
-        .map(|row| row.created.clone())
-        .next();
+    let recorded = recorded.get(&(object.as_str(), number));
+    let recorded = recorded.map(|created| (*created).to_owned());
     let kv = KvVersion {
         path: object.clone(),
         version: number,

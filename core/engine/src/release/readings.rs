@@ -3,25 +3,24 @@
 //! A node that does not answer stops nobody else: its machine is compiled for the minor that it was
 //! last seen to run. A machine whose minor has no renderer here is left out, by name.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bronzeward_core::node_observation::{
     Observation, PublicationReading, PublicationRefusal, Unread, publication_reading,
     some_node_answered,
 };
 use bronzeward_core::problem::Problem;
-use bronzeward_words::Purpose;
 use bronzeward_words::id::MachineId;
 use bronzeward_words::rules::{Rule, Rules as _};
 use bronzeward_words::talos::Contract;
 
 use super::compile::Target;
 use super::job::Owned;
-use super::snapshot::{CoveredMachine, Snapshot};
-use super::together::in_order;
+use super::snapshot::Snapshot;
 use super::{Stop, Worker, identity, refusal, stop};
-use crate::node_observation::{Refusal as NotObserved, Wanted};
-use crate::ports::node::Asked;
+use crate::node_observation::Refusal as NotObserved;
 use crate::ports::renderer::Renderer;
-use crate::ports::store::{LastObservation, LeftOut, Read, Snapshot as _, Store};
+use crate::ports::store::{Find, LastConfigurations, LeftOut, Snapshot as _, Store};
 use crate::tx::Failure;
 use crate::world::World;
 
@@ -41,9 +40,7 @@ pub(crate) async fn of_machines<W: World>(
     snapshot: &mut Snapshot,
 ) -> Result<Vec<Reading>, Stop> {
     let rules = worker.db.rules();
-    let machines = snapshot.machines.iter();
-    let work = machines.map(|machine| observed(worker, owned, machine));
-    let seen = in_order(work.collect()).await?;
+    let seen = observed(worker, owned, snapshot).await?;
     let said: Vec<_> = seen.iter().map(|(_, said)| *said).collect();
     if let Some((first, _)) = seen.first()
         && !some_node_answered(&rules, &said)
@@ -56,6 +53,12 @@ pub(crate) async fn of_machines<W: World>(
         let silent = PublicationRefusal::Unread(cause.unwrap_or(Unread::TalosAccessUnavailable));
         return Err(refusal::evidence(first, silent).into());
     }
+    let silent = seen
+        .iter()
+        .filter(|(_, said)| matches!(said, PublicationReading::Silent))
+        .map(|(observation, _)| observation.started.machine)
+        .collect();
+    let minors = last_minors(worker, silent).await?;
     let mut readings = Vec::with_capacity(seen.len());
     let mut refused = None;
     for (machine, (observation, said)) in
@@ -64,7 +67,7 @@ pub(crate) async fn of_machines<W: World>(
         let id = machine.row.id;
         let last = match said {
             PublicationReading::Runs(minor) => Some(minor),
-            PublicationReading::Silent => last_minor(worker, id).await?,
+            PublicationReading::Silent => minors.get(&id).copied(),
         };
         let target = Target::of(last, snapshot.contract);
         let minor = target.minor;
@@ -93,35 +96,34 @@ pub(crate) async fn of_machines<W: World>(
     }
 }
 
-/// The minor that a machine was last seen to run.
-pub(super) async fn last_minor<W: World>(
+/// The minor that each of these machines was last seen to run, if it ever was.
+pub(super) async fn last_minors<W: World>(
     worker: &Worker<W>,
-    machine: MachineId,
-) -> Result<Option<Contract>, Stop> {
+    machines: BTreeSet<MachineId>,
+) -> Result<BTreeMap<MachineId, Contract>, Stop> {
+    if machines.is_empty() {
+        return Ok(BTreeMap::new());
+    }
     let mut reads = worker.db.store().snapshot().await?;
-    let last = reads.read(LastObservation::OfConfiguration(machine)).await;
+    let last = reads.find(&LastConfigurations(machines)).await;
     reads.close().await;
-    let running = last?.and_then(|last| last.values.running_version.value().cloned());
-    Ok(running.map(|running| running.contract))
+    let minors = last?.into_iter().filter_map(|last| {
+        let running = last.values.running_version.value()?;
+        Some((last.started.machine, running.contract))
+    });
+    Ok(minors.collect())
 }
 
+/// The readings with what each says. The first machine whose reading refuses is named.
 async fn observed<W: World>(
     worker: &Worker<W>,
     owned: &Owned,
-    machine: &CoveredMachine,
-) -> Result<(Observation, PublicationReading), Stop> {
-    let wanted = Wanted {
-        id: worker.db.mint(),
-        machine: machine.row.id,
-        purpose: Purpose::Publication,
-        plan: None,
-        operation: Some(owned.operation),
-        route: None,
-        fence: Some(owned.fence.clone()),
-        asked: Asked::CONFIGURATION,
-    };
-    let observed = worker.observer.observe(&wanted).await;
-    let (observation, _) = observed.map_err(|failure| match failure {
+    snapshot: &Snapshot,
+) -> Result<Vec<(Observation, PublicationReading)>, Stop> {
+    let machines: Vec<_> = snapshot.machines.iter().map(|it| it.row.id).collect();
+    let (observer, cluster) = (&worker.observer, snapshot.cluster.id);
+    let observed = observer.for_publication(cluster, &machines, owned.operation, &owned.fence);
+    let observations = observed.await.map_err(|failure| match failure {
         Failure::Refused(NotObserved::NoMachine) => {
             Problem::internal("A covered machine is not there.").into()
         }
@@ -130,8 +132,12 @@ async fn observed<W: World>(
         }
         failure => stop(&failure),
     })?;
-    let identity = identity(&machine.row);
-    let said = publication_reading(&worker.db.rules(), &identity, &observation.values)
-        .map_err(|refused| refusal::evidence(&observation, refused))?;
-    Ok((observation, said))
+    let mut seen = Vec::with_capacity(observations.len());
+    for (machine, observation) in snapshot.machines.iter().zip(observations) {
+        let identity = identity(&machine.row);
+        let said = publication_reading(&worker.db.rules(), &identity, &observation.values)
+            .map_err(|refused| refusal::evidence(&observation, refused))?;
+        seen.push((observation, said));
+    }
+    Ok(seen)
 }

@@ -1,70 +1,155 @@
-//! Encrypts every artifact and proves which key it was encrypted under.
+//! Encrypts artifacts and proves which key they were encrypted under.
 //!
-//! The key's state is read before and after, by the metadata identity: a key deleted and made
-//! again around an encryption is refused, not recorded.
+//! The key's state is read before and after each batch, by the metadata identity: a key deleted
+//! and made again around an encryption is refused, not recorded.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::dependency::{
-    Answer, Class, TransitFacts, TransitVersion, classify_transit, proven_created, transit_created,
+    Answer, Class, Classification, TransitFacts, TransitVersion, classify_transit, proven_created,
+    transit_created,
 };
 use bronzeward_core::problem::Problem;
 use bronzeward_core::release::TransitKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::Plaintext;
 
-use super::compile::CompiledMachine;
 use super::snapshot::fault;
-use super::together::in_order;
 use super::{Stop, Worker, refusal};
 use crate::ports::provider::{Ciphertext, CompilerSecrets, DependencyMetadata};
 use crate::ports::store::{Dependency, Seed};
 use crate::world::World;
 
-/// The artifacts in the machines' order, and what is recorded of their keys.
-pub(crate) struct Sealed {
-    pub artifacts: Vec<(Ciphertext, TransitKey)>,
-    pub seeds: Vec<Seed>,
+/// The versions of the artifact key that one publication's artifacts are under so far.
+pub(crate) struct Sealing<'a, W: World> {
+    worker: &'a Worker<W>,
+    /// Read just before the first look at the key.
+    classified_from: Option<DbTime>,
+    keys: BTreeMap<i64, (TransitKey, Seed)>,
 }
 
-pub(crate) async fn machines<W: World>(
-    worker: &Worker<W>,
-    compiled: &[CompiledMachine],
-) -> Result<Sealed, Stop> {
-    let key = worker.artifact_key.as_str();
-    let classified_from = worker.now().await?;
-    let before = worker.metadata.transit_key(key).await;
-    if !dated(&before) {
-        return Err(refusal::unanswered(false, key, None, None).into());
+impl<'a, W: World> Sealing<'a, W> {
+    pub fn new(worker: &'a Worker<W>) -> Self {
+        Self {
+            worker,
+            classified_from: None,
+            keys: BTreeMap::new(),
+        }
     }
-    let of = compiled.iter();
-    let work = of.map(|machine| encrypted(worker, &machine.configuration));
-    let ciphertexts = in_order(work.collect()).await?;
-    let after = worker.metadata.transit_key(key).await;
-    let mut keys: BTreeMap<i64, TransitKey> = BTreeMap::new();
-    let mut seeds = Vec::new();
-    let mut artifacts = Vec::with_capacity(ciphertexts.len());
-    for ciphertext in ciphertexts {
-        let version = i64::try_from(ciphertext.key_version()).map_err(|_| fault())?;
-        let proven = match keys.get(&version) {
-            Some(proven) => proven.clone(),
-            None => {
-                let (proven, seed) = prove(worker, version, &before, &after, classified_from)?;
-                seeds.push(seed);
-                keys.insert(version, proven.clone());
-                proven
-            }
+
+    /// Which of the key versions of earlier artifacts an artifact would be encrypted under now, if
+    /// any. Their creation times were proven then, so one look tells.
+    pub async fn newest_of(
+        &mut self,
+        earlier: BTreeSet<TransitKey>,
+    ) -> Result<Option<TransitKey>, Stop> {
+        if earlier.is_empty() {
+            return Ok(None);
+        }
+        let (from, answer) = self.look().await?;
+        let Answer::Answered {
+            facts: Some(facts), ..
+        } = &answer
+        else {
+            return Ok(None);
         };
-        artifacts.push((ciphertext, proven));
+        for key in earlier {
+            let recorded = TransitVersion {
+                key: key.name.clone(),
+                version: key.version,
+                created: Some(key.created),
+            };
+            let classification = classify_transit(&recorded, &answer);
+            if key.name == self.name()
+                && facts.latest_version == Some(key.version)
+                && classification.class == Class::Retained
+            {
+                self.record(key.clone(), classification, from);
+                return Ok(Some(key));
+            }
+        }
+        Ok(None)
     }
-    Ok(Sealed { artifacts, seeds })
+
+    /// The artifacts of the configurations, in their order. The key versions of those before them
+    /// must still be there.
+    pub async fn artifacts(
+        &mut self,
+        configurations: Vec<Plaintext>,
+    ) -> Result<Vec<(Ciphertext, TransitKey)>, Stop> {
+        if configurations.is_empty() {
+            return Ok(Vec::new());
+        }
+        let name = self.name();
+        let (from, before) = self.look().await?;
+        if !dated(&before) {
+            return Err(refusal::unanswered(false, name, None, None).into());
+        }
+        let ciphertexts = encrypted(self.worker, &configurations).await?;
+        if ciphertexts.len() != configurations.len() {
+            return Err(fault());
+        }
+        drop(configurations);
+        let after = self.worker.metadata.transit_key(name).await;
+        let version = |of: &Ciphertext| i64::try_from(of.key_version()).map_err(|_| fault());
+        let mut versions: BTreeSet<i64> = self.keys.keys().copied().collect();
+        for ciphertext in &ciphertexts {
+            versions.insert(version(ciphertext)?);
+        }
+        for version in versions {
+            let (key, classification) = prove(name, version, &before, &after)?;
+            match self.keys.get(&version) {
+                None => self.record(key, classification, from),
+                Some((known, _)) if *known == key => {}
+                Some(_) => return Err(refusal::identity_changed(false, name, version, None).into()),
+            }
+        }
+        let artifacts = ciphertexts.into_iter().map(|ciphertext| {
+            let (key, _) = self.keys.get(&version(&ciphertext)?).ok_or_else(fault)?;
+            Ok((ciphertext, key.clone()))
+        });
+        artifacts.collect()
+    }
+
+    /// What is recorded of the key versions.
+    pub fn into_seeds(self) -> Vec<Seed> {
+        self.keys.into_values().map(|(_, seed)| seed).collect()
+    }
+
+    fn name(&self) -> &'a str {
+        self.worker.artifact_key.as_str()
+    }
+
+    async fn look(&mut self) -> Result<(DbTime, Answer<TransitFacts>), Stop> {
+        let from = match self.classified_from {
+            Some(from) => from,
+            None => self.worker.now().await?,
+        };
+        self.classified_from = Some(from);
+        Ok((from, self.worker.metadata.transit_key(self.name()).await))
+    }
+
+    fn record(&mut self, key: TransitKey, classification: Classification, from: DbTime) {
+        let seed = Seed {
+            id: self.worker.db.mint(),
+            kv: false,
+            dependency: Dependency {
+                object: key.name.clone(),
+                version: key.version,
+                created: key.created.to_string(),
+            },
+            classification,
+            classified_from: from,
+        };
+        self.keys.insert(key.version, (key, seed));
+    }
 }
 
 async fn encrypted<W: World>(
     worker: &Worker<W>,
-    configuration: &Plaintext,
-) -> Result<Ciphertext, Problem> {
-    let encrypted = worker.compiler.encrypt_artifact(configuration).await;
+    configurations: &[Plaintext],
+) -> Result<Vec<Ciphertext>, Problem> {
+    let encrypted = worker.compiler.encrypt_artifacts(configurations).await;
     encrypted.map_err(|failure| {
         let key = worker.artifact_key.as_str();
         tracing::warn!(
@@ -89,14 +174,12 @@ fn dated(answer: &Answer<TransitFacts>) -> bool {
     }
 }
 
-fn prove<W: World>(
-    worker: &Worker<W>,
+fn prove(
+    key: &str,
     version: i64,
     before: &Answer<TransitFacts>,
     after: &Answer<TransitFacts>,
-    classified_from: DbTime,
-) -> Result<(TransitKey, Seed), Problem> {
-    let key = worker.artifact_key.as_str();
+) -> Result<(TransitKey, Classification), Problem> {
     let asked = TransitVersion {
         key: key.to_owned(),
         version,
@@ -116,16 +199,5 @@ fn prove<W: World>(
         version,
         created,
     };
-    let seed = Seed {
-        id: worker.db.mint(),
-        kv: false,
-        dependency: Dependency {
-            object: key.to_owned(),
-            version,
-            created: created.to_string(),
-        },
-        classification,
-        classified_from,
-    };
-    Ok((proven, seed))
+    Ok((proven, classification))
 }

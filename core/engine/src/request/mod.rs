@@ -1,14 +1,15 @@
 //! The one wrapper around a mutating request's transaction.
 //!
-//! It looks the key up, opens the transaction with key lock, installation lock, the repeated
-//! lookup and the epoch comparison, runs the act's body, and closes it with the idempotency record
-//! and the act. A COMMIT whose answer was lost is resolved here by reading.
+//! It opens the transaction with key lock, installation lock, the key's lookup and the epoch
+//! comparison, runs the act's body, and closes it with the idempotency record and the act. A COMMIT
+//! whose answer was lost is resolved here by reading.
 
 pub(crate) mod acting;
 pub mod fingerprints;
 mod replay;
 
 use std::future::Future;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use bronzeward_core::act::ActDraft;
 use bronzeward_core::principal::Actor;
@@ -173,7 +174,7 @@ pub struct Requests<'w, W: World> {
 
 impl<W: World> Requests<'_, W> {
     /// Runs `body` under the key's lock with the installation state locked in `mode`.
-    /// A record found before or under the lock answers instead, and nothing executes.
+    /// A record found under the key answers instead, and nothing executes.
     pub(crate) async fn run<F, Fut>(
         &self,
         admitted: &Admitted,
@@ -200,11 +201,15 @@ impl<W: World> Requests<'_, W> {
         F: FnOnce(Tx<RawTx<W>, InstallationState>, Held<Installation>) -> Fut + Clone + Send + Sync,
         Fut: Future<Output = BodyResult<RawTx<W>>> + Send,
     {
-        if let Some(answer) = self.first_lookup(admitted).await? {
+        // A repetition would hold every other request up, only to find its record.
+        if mode == Some(LockMode::Update)
+            && let Some(answer) = self.first_lookup(admitted).await?
+        {
             return Ok(answer);
         }
+        let looked_up = AtomicBool::new(false);
         let outcome = transact(self.db.store(), Kind::Request, async |tx| {
-            self.in_transaction(admitted, mode, leaves, body.clone(), tx)
+            self.in_transaction(admitted, mode, leaves, body.clone(), tx, &looked_up)
                 .await
         })
         .await;
@@ -220,6 +225,10 @@ impl<W: World> Requests<'_, W> {
             }
             Err(Failure::Unique(index)) => Err(NotDone::Unique(index)),
             Err(Failure::Unknown) => Ok(self.resolve_unknown(admitted).await?),
+            // It may be a repetition of what was committed.
+            Err(Failure::Unavailable) if !looked_up.load(Ordering::Relaxed) => {
+                Err(unreadable().into())
+            }
             Err(failure) => Err(Refused::from(request_problem(&failure)).into()),
         }
     }
@@ -231,29 +240,27 @@ impl<W: World> Requests<'_, W> {
         leaves: impl Fn(EpochRead) -> EpochRead + Send,
         body: F,
         tx: Tx<RawTx<W>, Start>,
+        looked_up: &AtomicBool,
     ) -> Result<crate::tx::Ended<RawTx<W>, Answer>, Abort<InnerRefusal>>
     where
         F: FnOnce(Tx<RawTx<W>, InstallationState>, Held<Installation>) -> Fut + Send,
         Fut: Future<Output = BodyResult<RawTx<W>>> + Send,
     {
         let principal = admitted.actor.principal;
-        let (mut tx, installation) =
+        let key = RequestKey(principal, admitted.key.clone());
+        let ((tx, installation), record) =
             if lock_by(&self.db.rules(), Rule::IdempotencyKeyLock, LockMode::Update).is_some() {
-                tx.lock_key(principal, &admitted.key)
-                    .await?
-                    .lock_installation(mode)
-                    .await?
+                tx.lock_request(key, mode).await?
             } else {
-                tx.lock_installation(mode).await?
+                let (mut tx, installation) = tx.lock_installation(mode).await?;
+                let record = tx.peek().read(key).await?;
+                ((tx, installation), record)
             };
         let read = EpochRead::from(&*installation);
-        if let Some(record) = tx
-            .peek()
-            .read(RequestKey(principal, admitted.key.clone()))
-            .await?
-        {
+        if let Some(record) = record {
             return Err(Abort::Refused((Inner::Found(Box::new(record)), read)));
         }
+        looked_up.store(true, Ordering::Relaxed);
         if let Lookup::EpochMismatch { current } =
             look_up(&self.db.rules(), None, read.epoch, admitted.expected_epoch)
         {

@@ -12,7 +12,7 @@ use crate::tx::{Kind, transact};
 use crate::world::World;
 
 impl<W: World> Requests<'_, W> {
-    /// The lookup before anything else of the route runs. Without a record, only a lookup
+    /// The lookup of a route that works before its transaction. Without a record, only a lookup
     /// under the key's lock may refuse the epoch, so a mismatch is read again there.
     pub(crate) async fn first_lookup(
         &self,

@@ -31,7 +31,8 @@ pub use transact::{Abort, Committed, Ended, Failure, Kind, Refusal, transact};
 use transact::Lent;
 
 use crate::ports::store::{
-    AppWrites, DependencyRow, LockMode, ObservedState, Select, StoreError, StoreTx, TheObserved,
+    AppWrites, DependencyRow, IdempotencyRecord, LockMode, ObservedState, RequestKey, Select,
+    StoreError, StoreTx, TheObserved,
 };
 use crate::rows::{
     ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow, PrincipalRow,
@@ -67,6 +68,8 @@ impl<R> Held<R> {
         self.row
     }
 }
+
+type Keyed<T> = (Tx<T, InstallationState>, Held<Installation>);
 
 fn held<R>(rows: Vec<R>) -> Vec<Held<R>> {
     rows.into_iter().map(|row| Held { row }).collect()
@@ -144,6 +147,19 @@ impl<T: StoreTx, L> Tx<T, L> {
     {
         let row = self.raw.lock_installation(mode.into()).await?;
         Ok((self.down(), Held { row }))
+    }
+
+    /// A request's key, then the installation, and the key's record.
+    pub async fn lock_request(
+        mut self,
+        key: RequestKey,
+        mode: Option<LockMode>,
+    ) -> Result<(Keyed<T>, Option<IdempotencyRecord>), StoreError>
+    where
+        L: Before<Key>,
+    {
+        let (row, record) = self.raw.lock_request(key, mode).await?;
+        Ok(((self.down(), Held { row }), record))
     }
 
     pub async fn lock_machines(
@@ -258,6 +274,19 @@ impl<T: StoreTx, L> Tx<T, L> {
     {
         let rows = self.raw.lock_principals(principals).await?;
         Ok((self.down(), held(rows)))
+    }
+
+    /// One principal, of which nothing is read.
+    pub async fn hold_principal(
+        mut self,
+        principal: PrincipalId,
+        mode: Option<LockMode>,
+    ) -> Result<Tx<T, Principals>, StoreError>
+    where
+        L: Before<Principals>,
+    {
+        self.raw.hold_principal(principal, mode).await?;
+        Ok(self.down())
     }
 
     pub async fn lock_approvals(

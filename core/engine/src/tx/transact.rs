@@ -194,11 +194,19 @@ where
     F: FnOnce(Tx<S::Tx, Start>) -> Fut + Send,
     Fut: Future<Output = Result<Ended<S::Tx, V>, Abort<R>>> + Send,
 {
-    let home = Arc::new(Mutex::new(store.begin().await?));
+    let home = Arc::new(Mutex::new(store.begin_deferring().await?));
     let lent = home.try_lock_owned().ok_or(StoreError::Fault)?;
     let ended = body(Tx::start(lent)).await.map(Ended::give_back);
     // A body that has ended holds nothing of it any more.
-    let tx = Arc::into_inner(home).ok_or(StoreError::Fault)?.into_inner();
+    let mut tx = Arc::into_inner(home).ok_or(StoreError::Fault)?.into_inner();
+    // A call that failed comes before a refusal that followed it.
+    let ended = match ended {
+        Err(Abort::Refused(refusal)) => Err(match tx.settle().await {
+            Ok(()) => Abort::Refused(refusal),
+            Err(error) => Abort::Store(error),
+        }),
+        ended => ended,
+    };
     match ended {
         Ok(value) => {
             tx.commit().await?;

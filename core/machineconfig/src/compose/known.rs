@@ -1,5 +1,7 @@
 //! What a compilation knows of its secrets, and the checks that rest on that.
 
+use std::collections::BTreeSet;
+
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::rules::{Rule, Rules};
 
@@ -16,7 +18,7 @@ use crate::text::path::{Path, ShownPath};
 
 impl<R: Rules> Known<'_, R> {
     pub(super) fn shown(&self, path: &Path) -> ShownPath {
-        paths::shown(self.rules, path, &self.forms)
+        paths::shown(self.rules, path, self.forms)
     }
 
     pub(super) fn digest(&self, origin: Origin) -> Digest {
@@ -49,32 +51,13 @@ impl<R: Rules> Known<'_, R> {
         ))
     }
 
-    pub(super) fn wanted(&self, passes: &Passes) -> std::collections::BTreeSet<passes::Wanted> {
-        let full = self.input.fragments.len();
-        let mut wanted = std::collections::BTreeSet::from([(Pass::Real, full)]);
-        let mut add = |fragments: usize| {
-            wanted.insert((Pass::Real, fragments));
-            if passes.traced() {
-                wanted.insert((Pass::Trace, fragments));
-            }
-        };
-        add(full);
-        // The base alone tells how many leaves each of its references reaches.
-        let base_holds = self
-            .resolution
-            .occurrences
-            .iter()
-            .any(|one| one.source == 0);
-        if base_holds && full > 0 {
-            add(0);
-        }
-        for item in passes.flips() {
-            wanted.insert((Pass::Flip(item), full));
-            if self.resolution.source_of(item) == 0 && full > 0 {
-                wanted.insert((Pass::Flip(item), 0));
-            }
-        }
-        wanted
+    /// Every pass over the import base and so many fragments.
+    pub(super) fn wanted(&self, passes: &Passes, fragments: usize) -> BTreeSet<passes::Wanted> {
+        let flips = passes.flips();
+        let flips = flips.filter(|item| self.resolution.source_of(*item) <= fragments);
+        let traced = passes.traced().then_some(Pass::Trace);
+        let all = flips.map(Pass::Flip).chain(traced).chain([Pass::Real]);
+        all.map(|pass| (pass, fragments)).collect()
     }
 
     pub(super) fn attributed(
@@ -111,11 +94,11 @@ impl<R: Rules> Known<'_, R> {
     ) -> Result<(), Refusal> {
         let findings = output_check::search(
             self.rules,
-            &self.resolution,
+            self.resolution,
             real,
             pairs,
             attribution,
-            &self.forms,
+            self.forms,
         );
         let sites = |paths: &[Path]| {
             let sites = paths.iter().map(|path| Site::path(None, self.shown(path)));

@@ -12,24 +12,22 @@ pub mod records;
 mod report;
 pub mod resolve;
 mod review;
+mod sources;
 mod trace;
 mod verdicts;
 
 use crate::changes::empty::EmptyMembers;
-use crate::compose::resolve::{Pass, Pins, Resolution, origin};
-use crate::ingest::authoring;
+use crate::compose::provenance::{Attribution, Pair};
+use crate::compose::resolve::{Pass, Pins, Resolution};
 use crate::redact::message::View;
-use crate::redact::paths;
-use crate::refusal::{Refusal, Site, Stage};
-use crate::renderer::SourceRole;
+use crate::refusal::{Refusal, Stage};
 use crate::renderer::{
-    Answer, Decision, Dialogue, Pause, Progress, Request, SecretField, Transcript, Verdict,
+    Answer, Decision, Dialogue, Once, Pause, Progress, Request, SecretField, SourceRole,
+    Transcript, Verdict,
 };
 use crate::secret::Plaintext;
 use crate::secret::forms::Forms;
 use crate::secret::reference::Declarations;
-use crate::text::source;
-use crate::text::source::Parsed;
 use bronzeward_words::Platform;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::digest::ConfigDigest;
@@ -39,6 +37,7 @@ use bronzeward_words::talos::MachineType;
 
 use passes::{Composed, Passes};
 pub use records::{Fate, Record, Report, Reproduction, Review};
+use sources::Sources;
 
 /// One source: the sanitized text as it is stored.
 pub struct Source {
@@ -93,6 +92,20 @@ pub struct Job<R: Rules> {
     rules: R,
     input: Input,
     transcript: Transcript,
+    steps: Steps,
+}
+
+/// What the steps that have ended gave, in their order.
+#[derive(Default)]
+struct Steps {
+    sources: Once<Sources>,
+    passes: Once<Passes>,
+    composed: Once<Composed>,
+    attributed: Once<(Vec<Pair>, Attribution)>,
+    overrides: Once<trace::Overrides>,
+    kept: Once<Option<Plaintext>>,
+    judged: Once<Judged>,
+    redacted: Once<Option<review::Redacted>>,
 }
 
 impl<R: Rules> Job<R> {
@@ -101,6 +114,78 @@ impl<R: Rules> Job<R> {
             rules,
             input,
             transcript: Transcript::default(),
+            steps: Steps::default(),
+        }
+    }
+
+    fn known<'a>(&'a self, sources: &'a Sources) -> Known<'a, R> {
+        Known {
+            rules: self.rules,
+            input: &self.input,
+            resolution: &sources.resolution,
+            forms: self.input.pins.forms(),
+            empty: &sources.empty,
+            aliased: sources.aliased,
+        }
+    }
+
+    fn run(&self, report: &mut Report) -> Result<Compiled, Pause> {
+        let (steps, mut dialogue) = (&self.steps, Dialogue::new(&self.transcript));
+        let sources = dialogue.once(&steps.sources, |dialogue| {
+            Sources::read(dialogue, self.rules, &self.input)
+        })?;
+        let known = self.known(sources);
+        let passes = dialogue.once(&steps.passes, |dialogue| {
+            known.distinct()?;
+            passes::write(dialogue, known.resolution, &sources.parsed, self.input.mode)
+        })?;
+        let full = self.input.fragments.len();
+        let composed = dialogue.once(&steps.composed, |dialogue| {
+            passes::compose(dialogue, passes, &known.wanted(passes, full))
+        })?;
+        known.compare_verdicts(composed, passes, report)?;
+        report.compose = View::None;
+        let Some(Ok((configuration, real))) = composed.get(&(Pass::Real, full)) else {
+            return Err(Pause::Misanswered);
+        };
+        let (pairs, attribution) = dialogue.once(&steps.attributed, |_| {
+            Ok(known.attributed(composed, passes, report)?)
+        })?;
+        let overrides = dialogue.once(&steps.overrides, |dialogue| {
+            let found = trace::overrides(dialogue, &known, passes, attribution);
+            found.map_err(|stopped| known.unfaithful_pause(stopped))
+        })?;
+        let kept = dialogue.once(&steps.kept, |dialogue| {
+            empty::kept(dialogue, known.empty, &real.stream)
+        })?;
+        let configuration = kept.as_ref().unwrap_or(configuration);
+        let judged = dialogue.once(&steps.judged, |dialogue| {
+            judge(dialogue, &known, composed, configuration)
+        })?;
+        let redacted = dialogue.once(&steps.redacted, |dialogue| {
+            review::redacted(dialogue, &known, real, pairs, attribution, &judged.schema)
+        })?;
+        (report.review, report.values) = review::checked(&mut dialogue, &known, redacted.as_ref())?;
+        known.check_output(real, pairs, attribution, overrides)?;
+        known.validated(judged, report)?;
+        Ok(Compiled {
+            configuration: configuration.clone(),
+            digest: ConfigDigest::of(configuration.expose().as_bytes()),
+            kubernetes: known.kubernetes(&judged.real, pairs, attribution),
+            machine_type: judged.real.machine_type.filter(|_| judged.real.complete),
+        })
+    }
+
+    /// The records of the references, as far as the compilation came.
+    fn report_references(&self, report: &mut Report) {
+        let Some(sources) = self.steps.sources.get() else {
+            return;
+        };
+        let known = self.known(sources);
+        known.report_sources(report);
+        let traced = self.steps.attributed.get().zip(self.steps.overrides.get());
+        if let Some(((pairs, attribution), overrides)) = traced {
+            known.report_outcomes(report, pairs, attribution, overrides);
         }
     }
 }
@@ -110,18 +195,14 @@ impl<R: Rules> Decision for Job<R> {
 
     fn advance(&self) -> Progress<Self::Output> {
         let mut report = Report::default();
-        match run(self.rules, &self.input, &self.transcript, &mut report) {
-            Err(Pause::Refuse(refusal)) => Progress::Done(Output {
-                outcome: Err(*refusal),
-                report,
-            }),
-            Ok(compiled) => Progress::Done(Output {
-                outcome: Ok(compiled),
-                report,
-            }),
-            Err(Pause::Ask(requests)) => Progress::Ask(requests),
-            Err(Pause::Misanswered) => Progress::Misanswered,
-        }
+        let outcome = match self.run(&mut report) {
+            Ok(compiled) => Ok(compiled),
+            Err(Pause::Refuse(refusal)) => Err(*refusal),
+            Err(Pause::Ask(requests)) => return Progress::Ask(requests),
+            Err(Pause::Misanswered) => return Progress::Misanswered,
+        };
+        self.report_references(&mut report);
+        Progress::Done(Output { outcome, report })
     }
 
     fn answer(&mut self, answers: Vec<Answer>) {
@@ -133,117 +214,12 @@ impl<R: Rules> Decision for Job<R> {
 struct Known<'a, R> {
     rules: R,
     input: &'a Input,
-    resolution: Resolution,
-    forms: Forms,
+    resolution: &'a Resolution,
+    forms: &'a Forms,
     /// Of the import base.
-    empty: EmptyMembers,
-}
-
-fn run<R: Rules>(
-    rules: R,
-    input: &Input,
-    transcript: &Transcript,
-    report: &mut Report,
-) -> Result<Compiled, Pause> {
-    let mut dialogue = Dialogue::new(transcript);
-    let sources = read(&mut dialogue, rules, input)?;
-    let known = resolved(rules, input, &sources)?;
-    known.report_sources(report);
-    known.distinct()?;
-    let passes = passes::write(&mut dialogue, &known.resolution, &sources)?;
-    let full = input.fragments.len();
-    let composed = passes::compose(&mut dialogue, &passes, &known.wanted(&passes))?;
-    known.compare_verdicts(&composed, &passes, report)?;
-    report.compose = View::None;
-    let Some(Ok((configuration, real))) = composed.get(&(Pass::Real, full)) else {
-        return Err(Pause::Misanswered);
-    };
-    let (pairs, attribution) = known.attributed(&composed, &passes, report)?;
-    let overrides = trace::overrides(&mut dialogue, &known, &passes, &composed, &attribution)
-        .map_err(|pause| known.unfaithful_pause(pause))?;
-    known.report_outcomes(report, &pairs, &attribution, &overrides);
-    let kept = empty::kept(&mut dialogue, &known.empty, &real.stream)?;
-    let configuration = kept.as_ref().unwrap_or(configuration);
-    let judged = judge(&mut dialogue, &known, &passes, &composed, configuration)?;
-    let schema = &judged.schema;
-    (report.review, report.values) =
-        review::render(&mut dialogue, &known, real, &pairs, &attribution, schema)?;
-    known.check_output(real, &pairs, &attribution, &overrides)?;
-    known.validated(&judged, report)?;
-    Ok(Compiled {
-        configuration: configuration.clone(),
-        digest: ConfigDigest::of(configuration.expose().as_bytes()),
-        kubernetes: known.kubernetes(&judged.real, &pairs, &attribution),
-        machine_type: judged.real.machine_type.filter(|_| judged.real.complete),
-    })
-}
-
-fn read<R: Rules>(
-    dialogue: &mut Dialogue<'_>,
-    rules: R,
-    input: &Input,
-) -> Result<Vec<(Parsed, Plaintext)>, Pause> {
-    let all: Vec<&Source> = std::iter::once(&input.base)
-        .chain(&input.fragments)
-        .collect();
-    let unread: Vec<_> = all
-        .iter()
-        .enumerate()
-        .map(|(index, source)| {
-            let embedded = source.declarations.embedded.clone();
-            (Some(origin(index)), source.text.clone(), embedded)
-        })
-        .collect();
-    let parsed = source::read_all(dialogue, rules, &unread)?;
-    for (index, (parsed, source)) in parsed.iter().zip(&all).enumerate() {
-        let role = match index {
-            0 => SourceRole::Base,
-            _ => SourceRole::Fragment,
-        };
-        let fault = authoring::text_fault(rules, parsed, role)
-            .or_else(|| authoring::declaration_fault(rules, parsed, &source.declarations));
-        if let Some(fault) = fault {
-            let sites = fault
-                .paths
-                .iter()
-                .map(|path| Site::path(Some(origin(index)), paths::unredacted(path)));
-            return Err(Refusal::new(Stage::Authoring, fault.rule, sites.collect()).into());
-        }
-    }
-    let texts = all.iter().map(|source| source.text.clone());
-    Ok(parsed.into_iter().zip(texts).collect())
-}
-
-fn resolved<'a, R: Rules>(
-    rules: R,
-    input: &'a Input,
-    sources: &[(Parsed, Plaintext)],
-) -> Result<Known<'a, R>, Refusal> {
-    let declarations = std::iter::once(&input.base).chain(&input.fragments);
-    let declarations = declarations.map(|source| &source.declarations);
-    let sources: Vec<(&Parsed, &Declarations)> = sources
-        .iter()
-        .map(|(parsed, _)| parsed)
-        .zip(declarations)
-        .collect();
-    let pinned = input.pins.values();
-    let opaque = pinned.clone().any(|pinned| pinned.value.is_none());
-    let forms = Forms::of(pinned.filter_map(|pinned| pinned.value.as_ref()));
-    let resolution =
-        resolve::resolve(rules, input.cluster, &sources, &input.pins).map_err(|unresolved| {
-            let path = match opaque || unresolved.opaque {
-                true => paths::withheld(),
-                false => paths::shown(rules, &unresolved.path, &forms),
-            };
-            unresolved.refusal(path)
-        })?;
-    Ok(Known {
-        rules,
-        input,
-        resolution,
-        forms,
-        empty: EmptyMembers::of(&sources[0].0.stream),
-    })
+    empty: &'a EmptyMembers,
+    /// Whether the import base has an alias.
+    aliased: bool,
 }
 
 /// What the machinery says of the composed configuration.
@@ -256,15 +232,11 @@ struct Judged {
 fn judge<R: Rules>(
     dialogue: &mut Dialogue<'_>,
     known: &Known<'_, R>,
-    passes: &Passes,
     composed: &Composed,
     configuration: &Plaintext,
 ) -> Result<Judged, Pause> {
-    let full = known.input.fragments.len();
-    let traced = match composed.get(&(Pass::Trace, full)) {
-        Some(Ok((text, _))) if passes.traced() => text,
-        _ => configuration,
-    };
+    // A configuration that the machinery composed and does not load again.
+    let unloaded = |_| Refusal::new(Stage::Validate, "load", Vec::new());
     let validate = |text: &Plaintext| Request::Validate {
         configuration: text.clone(),
         mode: known.input.mode,
@@ -273,20 +245,27 @@ fn judge<R: Rules>(
         role: SourceRole::Base,
         text: configuration.clone(),
     };
-    let answers = dialogue.ask(vec![validate(configuration), validate(traced), fields])?;
-    let Ok([real, trace, fields]) = <[Answer; 3]>::try_from(answers) else {
+    let answers = dialogue.ask(vec![validate(configuration), fields])?;
+    let Ok([real, fields]) = <[Answer; 2]>::try_from(answers) else {
         return Err(Pause::Misanswered);
     };
-    let (real, trace, fields) = (real.verdict()?, trace.verdict()?, fields.secret_fields()?);
-    match (real, trace, fields) {
-        (Ok(real), Ok(trace), Ok(schema)) => Ok(Judged {
-            real,
-            trace,
-            schema,
-        }),
-        // A configuration that the machinery composed and does not load again.
-        _ => Err(Refusal::new(Stage::Validate, "load", Vec::new()).into()),
-    }
+    let real = real.verdict()?.map_err(unloaded)?;
+    let schema = fields.secret_fields()?.map_err(unloaded)?;
+    // The traced verdict explains the words of the real one, which mostly has none.
+    let said = !real.errors.is_empty() || !real.warnings.is_empty();
+    let trace = match composed.get(&(Pass::Trace, known.input.fragments.len())) {
+        Some(Ok((traced, _))) if said => {
+            let answer = dialogue.ask(vec![validate(traced)])?.pop();
+            let verdict = answer.ok_or(Pause::Misanswered)?.verdict()?;
+            verdict.map_err(unloaded)?
+        }
+        _ => real.clone(),
+    };
+    Ok(Judged {
+        real,
+        trace,
+        schema,
+    })
 }
 
 #[cfg(test)]

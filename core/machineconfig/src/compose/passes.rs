@@ -6,6 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use bronzeward_words::Platform;
+
 use crate::compose::provenance::{Composition, WrittenEmbedded};
 use crate::compose::resolve::{Pass, Resolution, origin};
 use crate::refusal::{Refusal, Site, Stage};
@@ -25,6 +27,7 @@ struct Written {
 pub struct Passes {
     texts: BTreeMap<(Pass, usize), Written>,
     sources: usize,
+    mode: Platform,
     traced: bool,
     flips: BTreeMap<usize, usize>,
 }
@@ -73,6 +76,7 @@ pub fn write(
     dialogue: &mut Dialogue<'_>,
     resolution: &Resolution,
     parsed: &[(Parsed, Plaintext)],
+    mode: Platform,
 ) -> Result<Passes, Pause> {
     let traced = resolution
         .items
@@ -104,6 +108,7 @@ pub fn write(
     Ok(Passes {
         texts,
         sources: parsed.len(),
+        mode,
         traced,
         flips,
     })
@@ -219,7 +224,12 @@ pub fn compose(
     let mut requests = Vec::new();
     for one in wanted {
         let (base, fragments) = passes.texts(*one).ok_or(Pause::Misanswered)?;
-        requests.push(Request::Compose { base, fragments });
+        let whole = *one == (Pass::Real, passes.sources - 1);
+        requests.push(Request::Compose {
+            base,
+            fragments,
+            to_validate: whole.then_some(passes.mode),
+        });
     }
     let answers = dialogue.ask(requests)?;
     let mut outputs: BTreeMap<Wanted, Result<Plaintext, Rejected>> = BTreeMap::new();

@@ -4,9 +4,11 @@
 //! Each pass replaces every reference of a source before anything typed reads the source.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use crate::ingest::authoring;
 use crate::refusal::{Origin, Refusal, Site, Stage};
+use crate::secret::forms::Forms;
 use crate::secret::reference::{Declarations, Name, Version};
 use crate::secret::standin::{LIMIT, StandIn};
 use crate::secret::{Scalar, Value, base64};
@@ -27,7 +29,35 @@ pub struct Pinned {
     pub value: Option<Value>,
 }
 
-pub type Pins = BTreeMap<Version, Pinned>;
+/// Every pinned version of a publication. Its machines share one copy.
+#[derive(Clone)]
+pub struct Pins {
+    versions: Arc<BTreeMap<Version, Pinned>>,
+    forms: Arc<Forms>,
+}
+
+impl FromIterator<(Version, Pinned)> for Pins {
+    fn from_iter<I: IntoIterator<Item = (Version, Pinned)>>(pins: I) -> Pins {
+        let versions: BTreeMap<_, _> = pins.into_iter().collect();
+        let values = versions.values().filter_map(|pin| pin.value.as_ref());
+        Pins {
+            forms: Arc::new(Forms::of(values)),
+            versions: Arc::new(versions),
+        }
+    }
+}
+
+impl Pins {
+    /// Of all values, also those that only other machines are given.
+    pub(super) fn forms(&self) -> &Forms {
+        &self.forms
+    }
+
+    /// Whether a version did not decode.
+    pub(super) fn opaque(&self) -> bool {
+        self.versions.values().any(|pin| pin.value.is_none())
+    }
+}
 
 /// One tagged node of a source.
 pub struct Occurrence {
@@ -160,7 +190,7 @@ fn value_of<R: Rules>(
     pins: &Pins,
     version: &Version,
 ) -> Result<Value, (&'static str, bool)> {
-    let pinned = pins.get(version);
+    let pinned = pins.versions.get(version);
     if !rules.holds(Rule::ReferenceKnown, pinned.is_some()) {
         return Err(("unknown-reference", false));
     }

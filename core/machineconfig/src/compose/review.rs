@@ -3,6 +3,7 @@
 use crate::compose::provenance::{Attribution, Composition, Pair};
 use crate::redact::{MARK, configuration, values};
 use crate::renderer::{Dialogue, Pause, Request, SecretField, TextFormat};
+use crate::secret::Plaintext;
 use crate::text::document::{Node, Stream, walk};
 use bronzeward_words::rules::{Rule, Rules};
 use serde_json::Value as Json;
@@ -12,23 +13,30 @@ use super::records::Review;
 
 const WITHHELD: (Review, Vec<Json>) = (Review::Withheld, Vec::new());
 
-/// The review, and its documents as JSON.
-pub fn render<R: Rules>(
+/// A redacted configuration before it is checked.
+pub struct Redacted {
+    text: Plaintext,
+    /// The embedded documents in it.
+    inner: Vec<Node>,
+}
+
+/// None where the redacted trees have no text.
+pub fn redacted<R: Rules>(
     dialogue: &mut Dialogue<'_>,
     known: &Known<'_, R>,
     real: &Composition,
     pairs: &[Pair],
     attribution: &Attribution,
     schema: &[SecretField],
-) -> Result<(Review, Vec<Json>), Pause> {
+) -> Result<Option<Redacted>, Pause> {
     let mut trees = configuration::redacted(
         known.rules,
-        &known.resolution,
+        known.resolution,
         real,
         pairs,
         attribution,
         schema,
-        &known.forms,
+        known.forms,
     );
     let requests = trees.embedded.iter().map(|opened| Request::Encode {
         format: TextFormat::Embedded(real.embedded[opened.position].format),
@@ -39,7 +47,7 @@ pub fn render<R: Rules>(
     let answers = dialogue.ask(requests.collect())?;
     for (opened, answer) in trees.embedded.iter().zip(answers) {
         let Ok(text) = answer.text()? else {
-            return Ok(WITHHELD);
+            return Ok(None);
         };
         let document = trees.stream.documents.get_mut(opened.document);
         if let Some(holder) = document.and_then(|root| root.at_mut(&opened.place)) {
@@ -52,10 +60,24 @@ pub fn render<R: Rules>(
     let kept = known.empty.added_to(&trees.stream);
     let request = Request::Encode {
         format: TextFormat::Stream,
-        stream: kept.unwrap_or_else(|| trees.stream.clone()),
+        stream: kept.unwrap_or(trees.stream),
     };
     let mut answers = dialogue.ask(vec![request])?;
-    let Ok(text) = answers.pop().ok_or(Pause::Misanswered)?.text()? else {
+    let text = answers.pop().ok_or(Pause::Misanswered)?.text()?;
+    let inner = trees.embedded.into_iter().map(|opened| opened.root);
+    Ok(text.ok().map(|text| Redacted {
+        text,
+        inner: inner.collect(),
+    }))
+}
+
+/// The review, and its documents as JSON.
+pub fn checked<R: Rules>(
+    dialogue: &mut Dialogue<'_>,
+    known: &Known<'_, R>,
+    redacted: Option<&Redacted>,
+) -> Result<(Review, Vec<Json>), Pause> {
+    let Some(Redacted { text, inner }) = redacted else {
         return Ok(WITHHELD);
     };
     let request = Request::Parse {
@@ -66,7 +88,6 @@ pub fn render<R: Rules>(
     let Ok(read) = answers.pop().ok_or(Pause::Misanswered)?.parsed()? else {
         return Ok(WITHHELD);
     };
-    let inner = trees.embedded.iter().map(|opened| &opened.root);
     let open = !shows(known, read.documents.iter().chain(inner));
     match known.rules.holds(Rule::RenderingChecked, open) {
         true => Ok((

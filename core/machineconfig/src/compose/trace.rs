@@ -53,7 +53,7 @@ pub fn attribute<R: Rules>(
         false => real,
     };
     let pairs = provenance::pairs(known.rules, real, traced)?;
-    provenance::attribute(known.rules, &known.resolution, &pairs, &mut attribution)?;
+    provenance::attribute(known.rules, known.resolution, &pairs, &mut attribution)?;
     for item in passes.flips() {
         let flipped = composition((Pass::Flip(item), full))?;
         let flipped = provenance::pairs(known.rules, real, flipped)?;
@@ -68,14 +68,13 @@ pub fn overrides<R: Rules>(
     dialogue: &mut Dialogue<'_>,
     known: &Known<'_, R>,
     passes: &Passes,
-    composed: &Composed,
     attribution: &Attribution,
 ) -> Result<Overrides, Stopped> {
     let full = known.input.fragments.len();
-    let resolution = &known.resolution;
+    let resolution = known.resolution;
     let alone = match full {
         0 => BTreeMap::new(),
-        _ => reach(known, passes, composed, 0)?,
+        _ => alone(dialogue, known, passes, attribution)?,
     };
     let mut lost: BTreeMap<usize, usize> = BTreeMap::new();
     for item in 0..resolution.items.len() {
@@ -123,6 +122,29 @@ pub fn overrides<R: Rules>(
         overrides.insert(*item, by - 1);
     }
     Ok(overrides)
+}
+
+/// How many leaves of the import base alone carry each of its items.
+///
+/// Without an alias a reference stands at one place. Where each has reached one leaf of the whole,
+/// no fragment took any away, and the base need not be composed to learn that.
+fn alone<R: Rules>(
+    dialogue: &mut Dialogue<'_>,
+    known: &Known<'_, R>,
+    passes: &Passes,
+    attribution: &Attribution,
+) -> Result<BTreeMap<usize, usize>, Stopped> {
+    let items = 0..known.resolution.items.len();
+    let own = items.filter(|item| known.resolution.source_of(*item) == 0);
+    let reached: BTreeMap<_, _> = own.map(|item| (item, attribution.reached(item))).collect();
+    if reached
+        .values()
+        .all(|leaves| *leaves == 1 && !known.aliased)
+    {
+        return Ok(reached);
+    }
+    let composed = passes::compose(dialogue, passes, &known.wanted(passes, 0))?;
+    reach(known, passes, &composed, 0)
 }
 
 fn own_prefix<R: Rules>(known: &Known<'_, R>, item: usize, carried: bool) -> Result<(), Stopped> {
@@ -181,7 +203,7 @@ fn reach<R: Rules>(
         Some(Ok((_, traced))) => {
             let pairs =
                 provenance::pairs(known.rules, real, traced).map_err(Stopped::Unfaithful)?;
-            reached = provenance::reach(&known.resolution, &pairs);
+            reached = provenance::reach(known.resolution, &pairs);
         }
         Some(Err(_)) => return Err(uncomposed()),
         None => {}

@@ -57,16 +57,16 @@ impl<R: Rules> Known<'_, R> {
             self.rules,
             rejected.message.expose(),
             traced.message.expose(),
-            &self.resolution,
+            self.resolution,
             read,
-            &self.forms,
+            self.forms,
         );
         if silent {
             report.compose = View::Withheld;
         }
         let site = rejected.fragment.map(|fragment| {
             let place = Path::new(rejected.document.unwrap_or(0), rejected.tokens.clone());
-            let path = paths::shown(self.rules, &place, &self.forms);
+            let path = paths::shown(self.rules, &place, self.forms);
             Site {
                 path: Some(path).filter(|_| rejected.class.is_placed()),
                 ..Site::origin(Origin::Fragment(fragment))
@@ -101,9 +101,9 @@ impl<R: Rules> Known<'_, R> {
                 self.rules,
                 &real_text,
                 &trace_text,
-                &self.resolution,
+                self.resolution,
                 self.input.fragments.len() + 1,
-                &self.forms,
+                self.forms,
             ),
         };
         match real.errors.is_empty() {

@@ -34,6 +34,7 @@ pub fn write<R: Rules>(
     let request = Request::Compose {
         base: input.text.clone(),
         fragments: Vec::new(),
+        to_validate: None,
     };
     let mut answers = dialogue.ask(vec![request])?;
     let Ok(encoded) = answers.pop().ok_or(Pause::Misanswered)?.text()? else {

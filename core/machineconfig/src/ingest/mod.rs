@@ -9,6 +9,7 @@ mod checks;
 mod comments;
 mod found;
 pub mod guard;
+mod job;
 pub mod looks;
 mod memory;
 mod substitute;
@@ -16,13 +17,11 @@ mod targets;
 pub mod telling;
 mod unmarked;
 
-use std::collections::BTreeSet;
-
 use crate::ingest::guard::{Extracted, Hit};
 use crate::redact::paths;
 use crate::refusal::{Refusal, Site, Stage};
 use crate::renderer::SourceRole;
-use crate::renderer::{Answer, Decision, Dialogue, Pause, Progress, Rejected, Request, Transcript};
+use crate::renderer::{Dialogue, Pause, Rejected, Request};
 use crate::secret::forms::Forms;
 use crate::secret::reference::{Declaration, Declarations, Name};
 use crate::secret::sanitized::{Canonical, Sanitized};
@@ -33,9 +32,7 @@ use crate::text::source;
 use crate::text::source::Parsed;
 use bronzeward_words::rules::{Rule, Rules};
 
-use checks::{loads, well_formed};
-use found::{named, places, unmarked};
-use memory::Memory;
+pub use job::Job;
 use targets::{Marked, Target};
 
 /// What is ingested, and by which rules.
@@ -101,115 +98,6 @@ pub struct Extraction {
     pub taken: Vec<Taken>,
     /// Every value that was taken, known ones too.
     pub values: Vec<Value>,
-}
-
-/// An ingestion on its way.
-pub struct Job<R: Rules> {
-    rules: R,
-    input: Input,
-    transcript: Transcript,
-}
-
-impl<R: Rules> Job<R> {
-    pub fn new(rules: R, input: Input) -> Job<R> {
-        Job {
-            rules,
-            input,
-            transcript: Transcript::default(),
-        }
-    }
-}
-
-impl<R: Rules> Decision for Job<R> {
-    type Output = Extraction;
-
-    fn advance(&self) -> Progress<Self::Output> {
-        run(self.rules, &self.input, &self.transcript).into()
-    }
-
-    fn answer(&mut self, answers: Vec<Answer>) {
-        self.transcript.answer(answers);
-    }
-}
-
-fn run<R: Rules>(rules: R, input: &Input, transcript: &Transcript) -> Result<Extraction, Pause> {
-    let mut dialogue = Dialogue::new(transcript);
-    let declarations = &input.declarations;
-    let parsed = source::read(
-        &mut dialogue,
-        rules,
-        None,
-        &input.text,
-        &declarations.embedded,
-    )
-    .map_err(|pause| positionless(input, pause))?;
-    well_formed(rules, input, &parsed, declarations, &Forms::default())?;
-    let schema = schema_fields(&mut dialogue, input, &parsed)?;
-    let marks = addressed(rules, input, &parsed)?;
-    let mut found = targets::identify(rules, &parsed, &schema, &marks)
-        .map_err(|refused| refused.refusal(input))?;
-    let places = places(&mut dialogue, rules, input)?;
-    let memory = match input.purpose.is_review() {
-        true => Memory::default(),
-        false => unmarked(&mut dialogue, rules, input, &parsed, &places, &mut found)?,
-    };
-    let found =
-        targets::whole_mappings(rules, &parsed, found).map_err(|refused| refused.refusal(input))?;
-    let (named, minted) = named(&mut dialogue, rules, input, &memory, &places, found)?;
-    let forms = Forms::of(named.iter().map(|(_, target)| &target.value));
-    let mut parsed = parsed;
-    let mut cleared = BTreeSet::new();
-    if !input.purpose.is_review() {
-        let values = guard::copies(&extracted(&named));
-        let copied = |text: &str| {
-            let known = !memory.copied_in(text).is_empty();
-            known || forms.any_in(text) || values(text)
-        };
-        cleared = comments::clear(rules, &mut parsed, &copied);
-    }
-    let parsed = parsed;
-    let declared = declared(&parsed, declarations, &named);
-    let text = substitute::write(&mut dialogue, rules, input, &parsed, &named, &cleared)?;
-    let candidate = source::read(&mut dialogue, rules, None, &text, &declared.embedded)
-        .map_err(|pause| positionless(input, pause))?;
-    well_formed(rules, input, &candidate, &declared, &forms)?;
-    if input.purpose.is_review() {
-        substitute::rewrites_nothing(rules, input, &parsed, &candidate, &named)?;
-    }
-    loads(&mut dialogue, rules, input, &parsed, &named, &text)?;
-    guarded(rules, input, &candidate, &named, &forms)?;
-    let canonical = match input.purpose {
-        Purpose::Base => canonical::write(&mut dialogue, rules, input, &parsed, &named)?,
-        Purpose::Review(_) => canonical::marked(&mut dialogue, rules, input, &parsed, &named)?,
-        Purpose::Fragment => None,
-    };
-    let sanitized = Sanitized::new(text.expose().to_string(), declared);
-    Ok(Extraction {
-        sanitized: sanitized.with_canonical(canonical),
-        taken: named
-            .iter()
-            .map(|(name, target)| Taken {
-                path: match input.purpose.is_review() {
-                    true => paths::document(&target.path),
-                    false => paths::shown(rules, &target.path, &forms),
-                },
-                why: target.why,
-                reference: name.clone(),
-            })
-            .collect(),
-        values: named
-            .iter()
-            .map(|(_, target)| target.value.clone())
-            .collect(),
-        generations: named
-            .into_iter()
-            .filter(|(name, _)| minted.contains(name))
-            .map(|(name, target)| Generation {
-                name,
-                value: target.value,
-            })
-            .collect(),
-    })
 }
 
 /// A review's refusal names no path: a staged path can spell a value this run no longer holds.

@@ -56,10 +56,8 @@ fn spells(path: &Path, forms: &Forms) -> bool {
         return true;
     }
     let tokens: Vec<&str> = path.all_tokens().map(String::as_str).collect();
-    forms.all().any(|form| {
-        (0..tokens.len())
-            .any(|from| (from + 2..=tokens.len()).any(|to| tokens[from..to].join("/") == form))
-    })
+    (0..tokens.len())
+        .any(|from| (from + 2..=tokens.len()).any(|to| forms.equals(&tokens[from..to].join("/"))))
 }
 
 #[cfg(test)]

@@ -4,12 +4,13 @@
 //! They are written straight down against a [`Dialogue`]: a question whose answer is not known yet
 //! stops the decision with the questions to ask, the engine asks them of the renderer and runs the
 //! decision again from its start. A decision is a pure function of its inputs and the answers so
-//! far, so running it again goes the same way; a run costs little beside one composition.
+//! far, so running it again goes the same way. A step that costs much keeps its result ([`Once`]).
 
 #[cfg(test)]
 pub(crate) mod toy;
 
 use bronzeward_words::Platform;
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 use crate::refusal::Refusal;
@@ -63,6 +64,9 @@ pub enum Request {
     Compose {
         base: Plaintext,
         fragments: Vec<Plaintext>,
+        /// The mode in which the result's validation will probably be asked for: the machinery
+        /// has it loaded now.
+        to_validate: Option<Platform>,
     },
     Validate {
         configuration: Plaintext,
@@ -235,6 +239,21 @@ impl Transcript {
     }
 }
 
+/// The result of a step that has ended, and how many waves had been read by then.
+pub struct Once<T>(OnceCell<(T, usize)>);
+
+impl<T> Default for Once<T> {
+    fn default() -> Self {
+        Self(OnceCell::new())
+    }
+}
+
+impl<T> Once<T> {
+    pub fn get(&self) -> Option<&T> {
+        self.0.get().map(|(result, _)| result)
+    }
+}
+
 /// One run's reading of the transcript.
 pub struct Dialogue<'a> {
     transcript: &'a Transcript,
@@ -247,6 +266,20 @@ impl<'a> Dialogue<'a> {
             transcript,
             next: 0,
         }
+    }
+
+    /// Takes a step until it ends; later runs have its result and go on behind its waves.
+    pub fn once<'k, T>(
+        &mut self,
+        kept: &'k Once<T>,
+        step: impl FnOnce(&mut Self) -> Result<T, Pause>,
+    ) -> Result<&'k T, Pause> {
+        if let Some((result, next)) = kept.0.get() {
+            self.next = *next;
+            return Ok(result);
+        }
+        let result = step(self)?;
+        Ok(&kept.0.get_or_init(|| (result, self.next)).0)
     }
 
     /// Asks several questions together. No question, no wave.

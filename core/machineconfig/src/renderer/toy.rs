@@ -87,7 +87,9 @@ impl Toy {
                     false => Answer::Accepted,
                 }
             }
-            Request::Compose { base, fragments } => self.compose(base, fragments),
+            Request::Compose {
+                base, fragments, ..
+            } => self.compose(base, fragments),
             Request::Validate { configuration, .. } => {
                 let stream = self.read(configuration).unwrap_or_default();
                 let zone = stream.documents.first().and_then(|root| leaf(root, "zone"));

@@ -4,6 +4,7 @@
 //! The output check and redaction share them: what one refuses, the other hides. Integers and
 //! booleans have no form.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use zeroize::Zeroizing;
@@ -18,47 +19,63 @@ struct Form {
     key: bool,
 }
 
+/// The bytes in the middle of a form, by which it is looked up. Keys and certificates begin and
+/// end alike. What is shorter tells nothing.
+type Middle = [u8; 4];
+
 /// Every form of a set of values.
+///
+/// A publication has the values of all its machines and looks for them in every text of each, so a
+/// search does not take longer by the forms that are not there.
 #[derive(Clone, Default)]
 pub struct Forms {
+    /// In the order of their texts.
     forms: Vec<Form>,
+    /// In ascending order, each with its form's position.
+    middles: Zeroizing<Vec<(u32, usize)>>,
+}
+
+impl Form {
+    /// The stored form, its standard base64, and the canonical form of one that is
+    /// base64 itself.
+    fn all_of(text: &str, key: bool) -> Vec<Form> {
+        // An ordinary word tells nothing where it stands again, in base64 neither.
+        if !telling(text) {
+            return Vec::new();
+        }
+        let texts = [text.to_string(), base64(text)].into_iter();
+        let texts = texts.chain(canonical_base64(text)).map(Zeroizing::new);
+        texts.map(|text| Form { text, key }).collect()
+    }
+
+    fn middle(&self) -> Option<u32> {
+        let from = self.text.len().checked_sub(size_of::<Middle>())? / 2;
+        number(&self.text.as_bytes()[from..])
+    }
+}
+
+fn number(bytes: &[u8]) -> Option<u32> {
+    bytes.first_chunk().copied().map(u32::from_le_bytes)
 }
 
 impl Forms {
     pub fn of<'a>(values: impl IntoIterator<Item = &'a Value>) -> Forms {
-        let mut forms = Forms::default();
+        let mut forms = Vec::new();
         for value in values {
             for text in value.strings() {
-                forms.add(text.expose(), false);
+                forms.extend(Form::all_of(text.expose(), false));
             }
             for key in value.keys() {
-                forms.add(key, true);
+                forms.extend(Form::all_of(key, true));
             }
         }
-        forms
-    }
-
-    /// The stored form, its standard base64, and the canonical form of one that is
-    /// base64 itself.
-    fn add(&mut self, text: &str, key: bool) {
-        // An ordinary word tells nothing where it stands again, in base64 neither.
-        if !telling(text) {
-            return;
-        }
-        let mut texts = vec![text.to_string(), base64(text)];
-        texts.extend(canonical_base64(text).filter(|canonical| canonical != text));
-        for text in texts {
-            let known = self
-                .forms
-                .iter()
-                .any(|form| *form.text == text && form.key == key);
-            if !known {
-                self.forms.push(Form {
-                    text: Zeroizing::new(text),
-                    key,
-                });
-            }
-        }
+        forms.sort_by(|one, other| (&*one.text, one.key).cmp(&(&*other.text, other.key)));
+        forms.dedup_by(|one, other| one.text == other.text && one.key == other.key);
+        let mut middles = Zeroizing::new(Vec::with_capacity(forms.len()));
+        let placed = forms.iter().enumerate();
+        middles.extend(placed.filter_map(|(position, form)| Some((form.middle()?, position))));
+        middles.sort_unstable();
+        Forms { forms, middles }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -67,52 +84,71 @@ impl Forms {
 
     /// Whether a text is a form.
     pub fn equals(&self, text: &str) -> bool {
-        self.forms.iter().any(|form| *form.text == text)
+        let found = self.forms.binary_search_by(|form| (**form.text).cmp(text));
+        found.is_ok()
     }
 
     /// Whether a text holds a copy of a string's form.
     pub fn string_in(&self, text: &str) -> bool {
-        self.texts(false).any(|form| text.contains(form))
+        self.near(text)
+            .any(|form| !form.key && text.contains(&*form.text))
     }
 
     /// Whether a text holds a key as a whole token.
     pub fn key_in(&self, text: &str) -> bool {
-        self.texts(true)
-            .any(|form| !tokens_at(text, form).is_empty())
+        self.near(text)
+            .any(|form| form.key && !tokens_at(text, &form.text).is_empty())
     }
 
     pub fn any_in(&self, text: &str) -> bool {
-        self.string_in(text) || self.key_in(text)
+        self.near(text).any(|form| match form.key {
+            true => !tokens_at(text, &form.text).is_empty(),
+            false => text.contains(&*form.text),
+        })
     }
 
     /// Whether a text holds any form, keys inside longer words too: for paths, where
     /// hiding too much costs little.
     pub fn anywhere_in(&self, text: &str) -> bool {
-        self.forms
-            .iter()
-            .any(|form| text.contains(form.text.as_str()))
+        self.near(text).any(|form| text.contains(&*form.text))
     }
 
     pub fn all(&self) -> impl Iterator<Item = &str> {
         self.forms.iter().map(|form| form.text.as_str())
     }
 
-    fn texts(&self, key: bool) -> impl Iterator<Item = &str> {
-        self.forms
-            .iter()
-            .filter(move |form| form.key == key)
-            .map(|form| form.text.as_str())
+    /// The forms whose middle stands in a text: no other can.
+    fn near(&self, text: &str) -> impl Iterator<Item = &Form> {
+        let mut firsts = BTreeSet::new();
+        let windows = text.as_bytes().windows(size_of::<Middle>());
+        for window in windows.filter_map(number) {
+            let first = self.middles.partition_point(|(middle, _)| *middle < window);
+            if self
+                .middles
+                .get(first)
+                .is_some_and(|(middle, _)| *middle == window)
+            {
+                firsts.insert(first);
+            }
+        }
+        firsts.into_iter().flat_map(|first| {
+            let from = &self.middles[first..];
+            let same = from
+                .iter()
+                .take_while(move |(middle, _)| *middle == from[0].0);
+            same.map(|(_, position)| &self.forms[*position])
+        })
     }
 
     /// The runs of a text that copies cover; copies that overlap or touch are one run, so
     /// that no tail of a longer copy is left.
     pub fn runs(&self, text: &str) -> Vec<Range<usize>> {
         let mut found: Vec<Range<usize>> = Vec::new();
-        for form in self.texts(false) {
-            found.extend(occurrences(text, form));
-        }
-        for form in self.texts(true) {
-            found.extend(tokens_at(text, form));
+        for form in self.near(text) {
+            found.extend(match form.key {
+                true => tokens_at(text, &form.text),
+                false => occurrences(text, &form.text),
+            });
         }
         found.sort_by_key(|run| (run.start, run.end));
         let mut runs: Vec<Range<usize>> = Vec::new();
@@ -196,6 +232,21 @@ mod tests {
         let forms = strings(&["Quarz-19-Dorsch"]);
         assert!(forms.equals("Quarz-19-Dorsch"));
         assert!(forms.any_in("x UXVhcnotMTktRG9yc2No y"));
+    }
+
+    #[test]
+    fn among_many_forms_with_one_middle_each_is_found_wherever_it_stands_and_no_other() {
+        let text = |number: usize| format!("{number:04}x7Qmiddle9Zk{number:04}");
+        let texts: Vec<String> = (0..300).step_by(2).map(text).collect();
+        let forms = strings(&texts.iter().map(String::as_str).collect::<Vec<_>>());
+        for number in 0..300 {
+            let (text, held) = (text(number), number % 2 == 0);
+            assert_eq!(forms.equals(&text), held, "{number}");
+            for around in [text.clone(), format!("é{text}"), format!("{text}é")] {
+                assert_eq!(forms.string_in(&around), held, "{number}");
+                assert_eq!(forms.replaced(&around, "#").contains('#'), held, "{number}");
+            }
+        }
     }
 
     #[test]

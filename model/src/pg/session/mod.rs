@@ -224,6 +224,13 @@ impl Session {
         Err(why)
     }
 
+    /// The server took the statement and the adapter refuses its answer: the locks stay, and no
+    /// COMMIT follows.
+    pub(crate) fn fault(&mut self) -> StoreError {
+        self.told = true;
+        StoreError::Fault
+    }
+
     pub(crate) fn now(&self) -> DbTime {
         self.sim.state().sched.now()
     }

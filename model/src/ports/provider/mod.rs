@@ -202,19 +202,26 @@ impl Caller<'_> {
         let read = self.call("reads the Talos access", move |vault, now| {
             vault.talos_access(cluster, now)
         });
-        read.await.and_then(std::convert::identity)
+        read.await?
     }
 
     async fn encrypt(&self, key: Key, text: &Plaintext) -> Result<Ciphertext, Failure> {
-        let text = text.clone();
-        let sealed = self.call("encrypts", move |vault, _| vault.encrypt(key, &text));
-        sealed.await.and_then(std::convert::identity)
+        let sealed = self.encrypt_all(key, std::slice::from_ref(text)).await;
+        sealed?.pop().ok_or(Failure::Unreadable)
+    }
+
+    async fn encrypt_all(&self, key: Key, texts: &[Plaintext]) -> Result<Vec<Ciphertext>, Failure> {
+        let texts = texts.to_vec();
+        let sealed = self.call("encrypts", move |vault, _| {
+            texts.iter().map(|text| vault.encrypt(key, text)).collect()
+        });
+        sealed.await?
     }
 
     async fn decrypt(&self, key: Key, ciphertext: &Ciphertext) -> Result<Plaintext, Failure> {
         let ciphertext = ciphertext.clone();
         let opened = self.call("decrypts", move |vault, _| vault.decrypt(key, &ciphertext));
-        opened.await.and_then(std::convert::identity)
+        opened.await?
     }
 }
 
@@ -306,10 +313,9 @@ impl IngestionSecrets for SimIngestion {
         let inputs = inputs.to_vec();
         let caller = self.caller();
         let digests = caller.call("digests", move |vault, _| {
-            let digests = inputs.iter().map(|input| vault.digest(None, input));
-            digests.collect::<Result<Vec<_>, _>>()
+            inputs.iter().map(|it| vault.digest(None, it)).collect()
         });
-        digests.await.and_then(std::convert::identity)
+        digests.await?
     }
 
     async fn recompute_digests(
@@ -324,12 +330,10 @@ impl IngestionSecrets for SimIngestion {
         let inputs = inputs.to_vec();
         let caller = self.caller();
         let digests = caller.call("digests under a version", move |vault, _| {
-            let digests = inputs
-                .iter()
-                .map(|input| vault.digest(Some(version), input));
-            digests.collect::<Result<Vec<_>, _>>()
+            let digests = inputs.iter().map(|it| vault.digest(Some(version), it));
+            digests.collect()
         });
-        digests.await.and_then(std::convert::identity)
+        digests.await?
     }
 }
 
@@ -344,11 +348,11 @@ impl CompilerSecrets for SimCompiler {
         let read = caller.call("reads a generation", move |vault, now| {
             vault.generation(path, version, now)
         });
-        read.await.and_then(std::convert::identity)
+        read.await?
     }
 
-    async fn encrypt_artifact(&self, configuration: &Plaintext) -> Result<Ciphertext, Failure> {
-        self.caller().encrypt(Key::Artifact, configuration).await
+    async fn encrypt_artifacts(&self, texts: &[Plaintext]) -> Result<Vec<Ciphertext>, Failure> {
+        self.caller().encrypt_all(Key::Artifact, texts).await
     }
 }
 

@@ -105,8 +105,11 @@ fn a_ciphertext_opens_under_its_own_key_and_under_no_key_made_again() {
         SimExecutor::new(&sim, PROCESS),
     );
     let text = Plaintext::new("configuration".to_owned());
-    let sealed = run(&sim, async move { compiler.encrypt_artifact(&text).await });
-    let sealed = sealed.expect("encrypted");
+    let sealed = run(
+        &sim,
+        async move { compiler.encrypt_artifacts(&[text]).await },
+    );
+    let sealed = sealed.expect("encrypted").remove(0);
     assert!(!sealed.as_str().contains("configuration"));
     let executor = Arc::new(executor);
     let open = |bound| {

@@ -228,6 +228,17 @@ impl Renderer for SimRenderer {
         written(&stream)
     }
 
+    async fn compose_and_validate(
+        &self,
+        base: &Plaintext,
+        fragments: &[Plaintext],
+        _mode: Platform,
+    ) -> Result<(Plaintext, Option<Validation>), RenderError> {
+        let text = self.compose(base, fragments).await?;
+        let loaded = loaded(&text, SourceRole::Base).ok();
+        Ok((text, loaded.map(|stream| machine::validate(&stream))))
+    }
+
     async fn validate(
         &self,
         configuration: &Plaintext,

@@ -1,4 +1,3 @@
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bronzeward_engine::decide::{Undecided, decide};
@@ -97,7 +96,7 @@ fn compiled(
         mode: Platform::Metal,
         base: source(base),
         fragments: fragments.iter().map(|one| source(one)).collect(),
-        pins: pins.collect::<BTreeMap<_, _>>(),
+        pins: pins.collect(),
     };
     let renderer = SimRenderer::new(sim, PROCESS);
     run(sim, async move {

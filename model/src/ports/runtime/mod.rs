@@ -207,6 +207,10 @@ port!(
 );
 
 impl HumanTokens for SimHumans {
+    fn named(&self, token: &str) -> Option<(String, String)> {
+        claims(token).map(|claims| (claims.issuer, claims.subject))
+    }
+
     async fn verify(&self, token: &str, now: DbTime) -> Result<HumanClaims, HumanTokenRefusal> {
         Leaf::new(&self.sim, Wait::Point).await;
         self.sim.state().trace(self.process, "verifies a token");

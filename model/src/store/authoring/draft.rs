@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use bronzeward_core::revision::Etag;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    DraftChange, DraftsOf, EntriesOf, EntryKind, EntryOfDraft, Find, Guard, InsertWith, List, Lock,
-    LockMode, NewDraft, Page, Paged, Save, Set, Written,
+    DraftChange, DraftsOf, EntriesOf, EntriesOfEach, EntryKind, EntryOfDraft, Find, Guard,
+    InsertWith, List, Lock, LockMode, NewDraft, Page, Paged, Save, Set, Written,
 };
 use bronzeward_engine::rows::{DraftRow, DraftStateRow};
 use bronzeward_words::id::{DraftId, MachineId, RevisionId};
@@ -87,6 +87,16 @@ impl Find<EntriesOf, EntryOfDraft> for Session {
     async fn find(&mut self, of: &EntriesOf) -> Out<Vec<EntryOfDraft>> {
         self.query("read draft entries", |tables, eye| {
             entries(tables, eye, of.0).cloned().collect()
+        })
+        .await
+    }
+}
+
+impl Find<EntriesOfEach, (DraftId, EntryOfDraft)> for Session {
+    async fn find(&mut self, of: &EntriesOfEach) -> Out<Vec<(DraftId, EntryOfDraft)>> {
+        self.query("read drafts' entries", |tables, eye| {
+            let each = |&draft| entries(tables, eye, draft).map(move |one| (draft, one.clone()));
+            of.0.iter().flat_map(each).collect()
         })
         .await
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use bronzeward_core::head::AssignmentAt;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AssignmentOf, AssignmentRevisionRow, Find, FragmentRevisionRow, HeadsNamed, HeadsOf,
+    AssignmentOf, AssignmentRevisionRow, BaseText, Find, FragmentRevisionRow, HeadsNamed, HeadsOf,
     ImportBaseRow, List, Page, Paged, ProfileRevisionRow, Read, ReferenceFilter, ReferenceRow,
     RevisionsOf, SourceReads,
 };
@@ -102,6 +102,23 @@ impl Read<ImportBaseRevisionId, ImportBaseRow> for Session {
     }
 }
 
+impl Find<BTreeSet<ImportBaseRevisionId>, BaseText> for Session {
+    async fn find(&mut self, ids: &BTreeSet<ImportBaseRevisionId>) -> Out<Vec<BaseText>> {
+        let rows: Vec<ImportBaseRow> = self
+            .query("read import bases", |tables, eye| {
+                rows_of(&tables.authoring.import_bases, eye, ids)
+            })
+            .await?;
+        self.statement("read references").await?;
+        let texts = rows.into_iter().map(|row| BaseText {
+            id: row.id,
+            document: row.document,
+            declarations: row.declarations,
+        });
+        Ok(texts.collect())
+    }
+}
+
 impl Find<BTreeSet<ProfileRevisionId>, ProfileRevisionRow> for Session {
     async fn find(&mut self, ids: &BTreeSet<ProfileRevisionId>) -> Out<Vec<ProfileRevisionRow>> {
         let rows = self
@@ -144,9 +161,10 @@ impl Find<ReferenceFilter, ReferenceRow> for Session {
     async fn find(&mut self, filter: &ReferenceFilter) -> Out<Vec<ReferenceRow>> {
         self.query("read references", |tables, eye| {
             let mut rows: Vec<&ReferenceRow> = match filter {
-                ReferenceFilter::Of(revision) => {
-                    let found = tables.authoring.references.get(eye, revision);
-                    found.into_iter().flat_map(|of| of.rows.values()).collect()
+                ReferenceFilter::Of(revisions) => {
+                    let references = &tables.authoring.references;
+                    let found = revisions.iter().filter_map(|of| references.get(eye, of));
+                    found.flat_map(|of| of.rows.values()).collect()
                 }
                 ReferenceFilter::Named(cluster, names) => rows_of_cluster(tables, eye, *cluster)
                     .filter(|row| names.contains(&row.name))

@@ -228,10 +228,13 @@ impl Insert<NewReferences> for Session {
     }
 }
 
-impl InsertWith<NewHead, DbTime> for Session {
-    async fn insert_with(&mut self, new: &NewHead, at: &DbTime) -> Out<()> {
-        let (row, kind) = (new.row(*at), new.kind);
-        self.add("insert head", new.id, Head { row, kind }).await
+impl InsertWith<Vec<NewHead>, DbTime> for Session {
+    async fn insert_with(&mut self, heads: &Vec<NewHead>, at: &DbTime) -> Out<()> {
+        for new in heads {
+            let (row, kind) = (new.row(*at), new.kind);
+            self.add("insert head", new.id, Head { row, kind }).await?;
+        }
+        Ok(())
     }
 }
 

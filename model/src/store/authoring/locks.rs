@@ -12,7 +12,9 @@ use bronzeward_core::recovery::Installation;
 use bronzeward_core::release::StatusRow;
 use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::{LockMode, Locks, RequestReads, Select, StoreError, runs};
+use bronzeward_engine::ports::store::{
+    IdempotencyRecord, LockMode, Locks, Read, RequestKey, RequestReads, Select, StoreError, runs,
+};
 use bronzeward_engine::rows::{HeadRow, MachineRow, PrincipalRow};
 use bronzeward_words::id::{ClusterId, HeadId, PrincipalId};
 
@@ -70,6 +72,16 @@ impl Locks for Session {
         rows.pop().ok_or(StoreError::Fault)
     }
 
+    async fn lock_request(
+        &mut self,
+        key: RequestKey,
+        mode: Option<LockMode>,
+    ) -> Out<(Installation, Option<IdempotencyRecord>)> {
+        self.lock_key(key.0, &key.1).await?;
+        let installation = self.lock_installation(mode).await?;
+        Ok((installation, self.read(key).await?))
+    }
+
     async fn lock_machines(
         &mut self,
         select: &Select,
@@ -113,6 +125,12 @@ impl Locks for Session {
             rows.extend(self.select_for::<_, Principal>(ids, mode).await?);
         }
         self.with_tokens(rows).await
+    }
+
+    async fn hold_principal(&mut self, id: PrincipalId, mode: Option<LockMode>) -> Out<()> {
+        self.statement("lock principals").await?;
+        let held = self.select_for::<_, Principal>(vec![id], mode).await;
+        held.map(drop)
     }
 
     async fn lock_rollout(&mut self, cluster: ClusterId) -> Out<()> {

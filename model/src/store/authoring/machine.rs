@@ -7,9 +7,9 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AllClusters, ClusterRow, Desired, EndpointChange, Find, Insert, InsertWith, InventoryReads,
-    LastEndpointChange, List, LockMode, MachineBy, MachineFilter, NewCluster, NewMachine, Page,
-    Paged, Read, Set, StoreError,
+    AllClusters, ClusterRow, Desired, EndpointChange, EndpointChangesIn, Find, Insert, InsertWith,
+    InventoryReads, List, LockMode, MachineBy, MachineFilter, NewCluster, NewMachine, Page, Paged,
+    Read, Set, StoreError,
 };
 use bronzeward_engine::rows::{AppliedRow, MachineRow, MachineStateRow};
 use bronzeward_words::OperationKind;
@@ -134,10 +134,15 @@ impl List<MachineFilter, MachineId, MachineRow> for Session {
     }
 }
 
-impl Read<LastEndpointChange, TimelineRevision> for Session {
-    async fn read(&mut self, of: LastEndpointChange) -> Out<Option<TimelineRevision>> {
-        let own = |row: &EndpointChange| (row.machine == of.0).then_some(row.revision);
-        Ok(self.select("read endpoint change", own).await?.pop())
+impl Find<EndpointChangesIn, (MachineId, TimelineRevision)> for Session {
+    async fn find(&mut self, of: &EndpointChangesIn) -> Out<Vec<(MachineId, TimelineRevision)>> {
+        let each = |row: &EndpointChange| Some((row.machine, row.revision));
+        let mut changes = self.select("read endpoint changes", each).await?;
+        self.look(|tables, eye| {
+            let machines = &tables.authoring.machines;
+            changes.retain(|(id, _)| machines.get(eye, id).is_some_and(|row| row.cluster == of.0));
+        });
+        Ok(changes)
     }
 }
 

@@ -3,8 +3,8 @@
 use bronzeward_core::node_observation::{Observation, Started, Unread};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    DriftRead, Find, Insert, LastObservation, List, ObservationReads, ObservationsOf,
-    ObservedAfter, Page, Paged, Read, Reading,
+    DriftRead, Find, Insert, LastConfigurations, LastObservation, List, ObservationReads,
+    ObservationsOf, ObservedAfter, Page, Paged, Read, Reading,
 };
 use bronzeward_words::Purpose;
 use bronzeward_words::id::{ClusterId, MachineId, ObservationId};
@@ -12,7 +12,7 @@ use bronzeward_words::id::{ClusterId, MachineId, ObservationId};
 use crate::change::watched;
 use crate::pg::session::Session;
 use crate::pg::{Eye, Row, Tables};
-use crate::store::kept::{Out, inserted, kept, read_by};
+use crate::store::kept::{Out, kept, read_by};
 use crate::store::page::{begin, owned, paged};
 use crate::store::parent::Parent;
 
@@ -29,7 +29,6 @@ kept!(Observation as "observation", |id: ObservationId, _| {
 });
 
 read_by!(ObservationId => Observation, "read observation");
-inserted!(Observation, "insert observation", |new| new.started.id);
 
 /// A machine's completed observations that began after a revision, in the order of their
 /// beginnings.
@@ -137,6 +136,18 @@ impl Read<LastObservation, Observation> for Session {
     }
 }
 
+impl Find<LastConfigurations, Observation> for Session {
+    async fn find(&mut self, LastConfigurations(of): &LastConfigurations) -> Out<Vec<Observation>> {
+        self.query("read last configurations", |tables, eye| {
+            let last = of
+                .iter()
+                .filter_map(|of| latest_configuration(tables, eye, *of));
+            last.cloned().collect()
+        })
+        .await
+    }
+}
+
 impl ObservationReads for Session {
     async fn drift_reads(&mut self, before: DbTime, limit: u16) -> Out<Vec<DriftRead>> {
         self.query("read machines due for drift", |tables, eye| {
@@ -160,14 +171,27 @@ impl ObservationReads for Session {
     }
 }
 
-impl Insert<Started> for Session {
-    async fn insert(&mut self, new: &Started) -> Out<()> {
+impl Insert<Vec<Started>> for Session {
+    async fn insert(&mut self, all: &Vec<Started>) -> Out<()> {
         self.statement("insert observation's start").await?;
-        self.free::<_, Started>(&new.id, "observation_start_pkey")
-            .await?;
-        let index = "observation_start_machine_id_basis_key";
-        self.put_free((new.machine, new.basis.0), new.id, index)
-            .await?;
-        self.add_row(new.id, new.clone()).await
+        for new in all {
+            self.free::<_, Started>(&new.id, "observation_start_pkey")
+                .await?;
+            let index = "observation_start_machine_id_basis_key";
+            self.put_free((new.machine, new.basis.0), new.id, index)
+                .await?;
+            self.add_row(new.id, new.clone()).await?;
+        }
+        Ok(())
+    }
+}
+
+impl Insert<Vec<Observation>> for Session {
+    async fn insert(&mut self, all: &Vec<Observation>) -> Out<()> {
+        self.statement("insert observation").await?;
+        for new in all {
+            self.add_row(new.started.id, new.clone()).await?;
+        }
+        Ok(())
     }
 }

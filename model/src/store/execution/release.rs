@@ -4,23 +4,26 @@
 //! written by the same transaction and never change. That a release is whole is checked at
 //! the commit.
 
+use bronzeward_core::node_observation::Observation;
 use bronzeward_core::release::BoundDraft;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    Dependency, DesiredIn, Find, InsertWith, LeftOut, LeftOutOf, List, MachinesOf, NewRelease,
-    NewReleaseMachine, Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow,
-    ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
+    CompiledIn, CompiledRow, CoveredRow, Dependency, DesiredIn, Find, InsertWith, LeftOut,
+    LeftOutOf, List, MachinesOf, NamedSourcesOf, NewRelease, NewReleaseMachine, ObservedAfterEach,
+    Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow, ReleaseReads, ReleaseRow,
+    ReleaseSourceRow, ReleasesOf, ReusedMachine, SourcesOf, StoreError,
 };
+use bronzeward_words::HeadKind;
 use bronzeward_words::id::{
     ClusterId, EpochId, HeadId, ImportBaseRevisionId, MachineId, OperationId, ReleaseId,
 };
-use serde_json::Value as Json;
 
 use crate::change::watched;
 use crate::pg::session::Session;
 use crate::pg::{Eye, Row, Tables};
 use crate::store::LEAST;
 use crate::store::execution::holds;
+use crate::store::execution::node_observation::completed;
 use crate::store::execution::release_check::complete;
 use crate::store::kept::{Out, kept, read_by};
 
@@ -113,45 +116,90 @@ impl List<ReleasesOf, ReleaseId, ReleaseRow> for Session {
     }
 }
 
-impl Find<LeftOutOf, LeftOut> for Session {
-    async fn find(&mut self, &LeftOutOf(of): &LeftOutOf) -> Out<Vec<LeftOut>> {
+impl Find<LeftOutOf, (ReleaseId, LeftOut)> for Session {
+    async fn find(&mut self, of: &LeftOutOf) -> Out<Vec<(ReleaseId, LeftOut)>> {
         self.query("read left out machines", |tables, eye| {
-            let found = tables.execution.releases.get(eye, &of);
-            let mut rows = found.map_or_else(Vec::new, |release| release.left_out.clone());
-            rows.sort_by_key(|left_out| left_out.machine);
+            let mut rows = Vec::new();
+            for id in &of.0 {
+                let found = tables.execution.releases.get(eye, id);
+                let left_out = found.map_or_else(Vec::new, |release| release.left_out.clone());
+                rows.extend(left_out.into_iter().map(|one| (*id, one)));
+            }
+            rows.sort_by_key(|(release, left_out)| (*release, left_out.machine));
             rows
         })
         .await
     }
 }
 
-impl Find<SourcesOf, ReleaseSourceRow> for Session {
-    async fn find(&mut self, &SourcesOf(of): &SourcesOf) -> Out<Vec<ReleaseSourceRow>> {
-        let mut rows: Vec<ReleaseSourceRow> = self
+impl Find<SourcesOf, (ReleaseId, ReleaseSourceRow)> for Session {
+    async fn find(&mut self, of: &SourcesOf) -> Out<Vec<(ReleaseId, ReleaseSourceRow)>> {
+        let mut rows: Vec<(ReleaseId, ReleaseSourceRow)> = self
             .query("read release's sources", |tables, eye| {
-                sources(tables, eye, of).cloned().collect()
+                let each = |&id| sources(tables, eye, id).map(move |one| (id, one.clone()));
+                of.0.iter().flat_map(each).collect()
             })
             .await?;
-        rows.sort_by(|a, b| (a.kind, &a.subject).cmp(&(b.kind, &b.subject)));
+        rows.sort_by(|(x, a), (y, b)| (x, a.kind, &a.subject).cmp(&(y, b.kind, &b.subject)));
         Ok(rows)
     }
 }
 
-impl Find<MachinesOf, ReleaseMachineRow> for Session {
-    async fn find(&mut self, &MachinesOf(of): &MachinesOf) -> Out<Vec<ReleaseMachineRow>> {
-        self.query("read release's machines", |tables, eye| {
-            machines(tables, eye, of).map(|it| it.new.row(of)).collect()
+impl Find<NamedSourcesOf, ReleaseSourceRow> for Session {
+    async fn find(&mut self, &NamedSourcesOf(of): &NamedSourcesOf) -> Out<Vec<ReleaseSourceRow>> {
+        self.query("read release's sources", |tables, eye| {
+            let named = sources(tables, eye, of).filter(|row| row.kind != HeadKind::Assignment);
+            named.cloned().collect()
         })
         .await
     }
 }
 
-impl Find<DesiredIn, (MachineId, Json)> for Session {
-    async fn find(&mut self, &DesiredIn(of): &DesiredIn) -> Out<Vec<(MachineId, Json)>> {
-        self.query("read what is desired", |tables, eye| {
-            let json = |text| serde_json::from_str(text).expect("a publication keeps JSON");
+impl Find<MachinesOf, CoveredRow> for Session {
+    async fn find(&mut self, of: &MachinesOf) -> Out<Vec<CoveredRow>> {
+        self.query("read release's machines", |tables, eye| {
+            let row = |release, MachineOfRelease { new, .. }: &MachineOfRelease| CoveredRow {
+                release,
+                machine: new.machine,
+                platform: new.platform,
+                renderer: Some(new.renderer.clone()),
+                observation: new.observation,
+                observed: new.observed,
+            };
+            let each = |&id| machines(tables, eye, id).map(move |one| row(id, one));
+            of.0.iter().flat_map(each).collect()
+        })
+        .await
+    }
+}
+
+impl Find<CompiledIn, CompiledRow> for Session {
+    async fn find(&mut self, &CompiledIn(of): &CompiledIn) -> Out<Vec<CompiledRow>> {
+        self.query("read what was compiled", |tables, eye| {
             machines(tables, eye, of)
-                .map(|it| (it.new.machine, json(&it.new.desired)))
+                .map(|it| it.new.compiled())
+                .collect()
+        })
+        .await
+    }
+}
+
+impl Find<ObservedAfterEach, Observation> for Session {
+    async fn find(&mut self, ObservedAfterEach(each): &ObservedAfterEach) -> Out<Vec<Observation>> {
+        self.query("read observations", |tables, eye| {
+            let later = each.iter();
+            let later = later.flat_map(|(of, basis)| completed(tables, eye, *of, basis.0));
+            later.cloned().collect()
+        })
+        .await
+    }
+}
+
+impl Find<DesiredIn, (MachineId, String)> for Session {
+    async fn find(&mut self, &DesiredIn(of): &DesiredIn) -> Out<Vec<(MachineId, String)>> {
+        self.query("read what is desired", |tables, eye| {
+            machines(tables, eye, of)
+                .map(|it| (it.new.machine, it.new.desired.clone()))
                 .collect()
         })
         .await
@@ -211,13 +259,14 @@ impl InsertWith<NewRelease, DbTime> for Session {
         self.add("insert release", id, release).await?;
         let whole = move |tables: &Tables, eye| complete(tables, eye, id, operation);
         self.write(|db, me, _| db.defer(me, whole))?;
-        for machine in &new.machines {
+        let mut machines = new.machines.clone();
+        for reused in &new.reused {
+            machines.push(self.taken_over(reused)?);
+        }
+        for machine in &machines {
             let (key, new) = ((id, machine.machine), machine.clone());
             let row = MachineOfRelease { release: id, new };
             self.add("insert release's machine", key, row).await?;
-            self.statement("insert encryption dependency").await?;
-            let name = "dependency_encryption_provider_object_version_created_fkey";
-            self.depends(&machine.encryption(), name)?;
         }
         for source in &new.sources {
             self.add("insert release's source", (id, source.head), source.clone())
@@ -226,10 +275,7 @@ impl InsertWith<NewRelease, DbTime> for Session {
         if !new.left_out.is_empty() {
             self.statement("insert left out machines").await?;
         }
-        for machine in &new.machines {
-            self.insert_records_of(machine).await?;
-        }
-        Ok(())
+        self.insert_records_of(&machines).await
     }
 }
 
@@ -240,25 +286,41 @@ impl Session {
         self.check(constraint, there)
     }
 
-    /// Provenance and both dependency records of a machine, which its row holds: the
-    /// statements that the adapter sends for them, and their foreign keys.
-    async fn insert_records_of(&mut self, new: &NewReleaseMachine) -> Out<()> {
-        if !new.provenance.is_empty() {
-            self.statement("insert provenance").await?;
+    fn taken_over(&mut self, reused: &ReusedMachine) -> Out<NewReleaseMachine> {
+        let key = (reused.from, reused.machine);
+        let earlier = self.look(|tables, eye| {
+            let found = tables.execution.release_machines.get(eye, &key);
+            found.map(|of| of.new.clone())
+        });
+        let Some(earlier) = earlier else {
+            return self.fail(StoreError::Fault);
+        };
+        Ok(NewReleaseMachine {
+            assignment: reused.assignment,
+            observation: reused.observation,
+            observed: reused.observed,
+            ..earlier
+        })
+    }
+
+    /// Provenance and dependency records, which the machines' rows hold: the statements that the
+    /// adapter sends for them, and their foreign keys.
+    async fn insert_records_of(&mut self, machines: &[NewReleaseMachine]) -> Out<()> {
+        self.statement("insert encryption dependencies").await?;
+        let constraint = "dependency_encryption_provider_object_version_created_fkey";
+        for new in machines {
+            self.depends(&new.encryption(), constraint)?;
         }
-        if !new.reproduction.is_empty() {
-            self.statement("insert reproduction dependencies").await?;
-            let constraint = "dependency_reproduction_provider_object_version_created_fkey";
-            for record in &new.reproduction {
-                self.depends(&record.dependency, constraint)?;
-            }
+        self.statement("insert provenance").await?;
+        self.statement("insert reproduction dependencies").await?;
+        let constraint = "dependency_reproduction_provider_object_version_created_fkey";
+        for record in machines.iter().flat_map(|new| &new.reproduction) {
+            self.depends(&record.dependency, constraint)?;
         }
-        if !new.effective.is_empty() {
-            self.statement("insert effective dependencies").await?;
-            let constraint = "dependency_effective_provider_object_version_created_fkey";
-            for (_, dependency) in &new.effective {
-                self.depends(dependency, constraint)?;
-            }
+        self.statement("insert effective dependencies").await?;
+        let constraint = "dependency_effective_provider_object_version_created_fkey";
+        for (_, dependency) in machines.iter().flat_map(|new| &new.effective) {
+            self.depends(dependency, constraint)?;
         }
         Ok(())
     }

@@ -1,11 +1,12 @@
 //! Timeline entries and events.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_engine::ports::store::{
-    EntryRow, EventsOf, LastRefusal, List, NewEntry, Order, Page, Paged, Read, TimelinePage,
-    TimelineReads, TimelineWrites,
+    EntryRow, EventsOf, LastRefusal, List, NewEntry, Order, Page, Paged, Read, StoreError,
+    TimelinePage, TimelineReads, TimelineWrites,
 };
 use bronzeward_engine::rows::MachineRow;
 use bronzeward_words::TimelineKind;
@@ -145,16 +146,34 @@ impl Session {
 }
 
 impl TimelineWrites for Session {
-    async fn append_entry(&mut self, of: MachineId, entry: &NewEntry) -> Out<TimelineRevision> {
+    async fn append_entries(
+        &mut self,
+        entries: &BTreeMap<MachineId, NewEntry>,
+    ) -> Out<BTreeMap<MachineId, TimelineRevision>> {
+        self.statement("number entry").await?;
         let count = |row: &mut MachineRow| row.timeline = row.timeline.next();
-        let revision = self.update("number entry", of, count).await?.timeline;
-        self.statement(entry.kind.as_str()).await?;
-        let entry = EntryRow::of(revision, entry);
-        let key = (of, revision.0);
-        self.put_free(key, entry.clone(), "timeline_event_machine_key")
-            .await?;
-        self.named_by(Some(of), &entry).await?;
-        Ok(revision)
+        let mut rows = Vec::new();
+        let mut revisions = BTreeMap::new();
+        for (of, entry) in entries {
+            let Some(machine) = self.change_row(*of, |_, _| true, count).await? else {
+                return self.fail(StoreError::Fault);
+            };
+            rows.push((*of, EntryRow::of(machine.timeline, entry)));
+            revisions.insert(*of, machine.timeline);
+        }
+        if let Some((_, first)) = rows.first() {
+            self.statement(first.kind.as_str()).await?;
+        }
+        for (of, entry) in &rows {
+            let key = (*of, entry.number);
+            self.put_free(key, entry.clone(), "timeline_event_machine_key")
+                .await?;
+        }
+        // Foreign keys are followed at the statement's end.
+        for (of, entry) in &rows {
+            self.named_by(Some(*of), entry).await?;
+        }
+        Ok(revisions)
     }
 
     async fn append_event(&mut self, of: OperationId, entry: &NewEntry) -> Out<i64> {

@@ -4,7 +4,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::provider::Ciphertext;
 use bronzeward_engine::ports::store::{
     AllCollections, BodyCleared, BodyOf, Find, Guard, InputBy, InputEnd, InputKey, KeptInputs,
-    LedgerOf, NewInput, Read, RowsChanged, RowsOf, Save, Set, StoreError, Whole, Written,
+    LedgerOf, NewInput, Read, RowsChanged, RowsOf, Save, Set, Whole, Written,
 };
 use bronzeward_observed::collection::{self, Collection};
 use bronzeward_observed::input::{Input, Ledger};
@@ -152,7 +152,7 @@ impl Set<InputKey, BodyCleared> for Session {
         let next = |of: &mut KeptInput| (of.body, of.input.body_bytes) = (None, 0);
         match self.change_input("clear body", key, |_| true, next).await? {
             Written::Written => Ok(()),
-            Written::Stale => Err(StoreError::Fault),
+            Written::Stale => Err(self.fault()),
         }
     }
 }

@@ -75,7 +75,9 @@ impl Ready {
 
 fn traced(request: &Request) -> bool {
     match request {
-        Request::Compose { base, fragments } => std::iter::once(base)
+        Request::Compose {
+            base, fragments, ..
+        } => std::iter::once(base)
             .chain(fragments)
             .any(|text| text.expose().contains("zq0")),
         _ => false,
@@ -156,7 +158,13 @@ pub async fn trace_and_twice(
     let mut held = Vec::new();
     let mut seen = false;
     let mut look = |request: &Request, _: &mut Answer| {
-        if let (true, Request::Compose { base, fragments }) = (traced(request), request) {
+        if let (
+            true,
+            Request::Compose {
+                base, fragments, ..
+            },
+        ) = (traced(request), request)
+        {
             seen = true;
             for text in std::iter::once(base).chain(fragments) {
                 held.extend(

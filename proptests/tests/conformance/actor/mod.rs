@@ -103,6 +103,9 @@ impl<S: Store> Actor<S> {
                 snapshot.close().await;
                 text(())
             }
+            (Op::Request(request), Open::Nothing) => {
+                crate::requests::alone(&self.store, *request).await
+            }
             // A generated beginning after an end that was not reached.
             (Op::Begin, Open::Tx(tx)) => {
                 self.open = Open::Tx(tx);
@@ -287,6 +290,12 @@ fn timeless_claim(
 async fn in_tx<T: StoreTx>(tx: &mut T, op: &Op) -> Answered {
     if let Op::Observed(observed) = op {
         return crate::observed::step::step(tx, *observed).await;
+    }
+    if let Op::Together(together) = op {
+        return crate::readings::step(tx, *together).await;
+    }
+    if let Op::Request(request) = op {
+        return crate::requests::step(tx, *request).await;
     }
     if let Some(answer) = read(tx, op).await {
         return answer;

@@ -198,7 +198,10 @@ pub async fn insert<T: StoreTx>(tx: &mut T, op: &Op) -> Answered {
             };
             text(tx.set(id(draft), entry.clone()).await?)
         }
-        Op::NewHead(of, named) => text(tx.insert_with(&rows::new_head(of, named), &PAST).await?),
+        Op::NewHead(of, named) => text(
+            tx.insert_with(&vec![rows::new_head(of, named)], &PAST)
+                .await?,
+        ),
         Op::NewAct(of) => text(tx.insert_with(&rows::act(of), &PAST).await?),
         Op::Record(of, act) => {
             let record = rows::record(act);

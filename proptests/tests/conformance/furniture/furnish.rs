@@ -18,13 +18,14 @@ pub async fn furnish<T: StoreTx>(tx: &mut T) -> Result<(), StoreError> {
     for number in 1..=STANDING {
         tx.insert_with(&machine(number, number), &PAST).await?;
         let observed = observation(number);
-        tx.insert(&observed.started).await?;
-        tx.insert(&observed).await?;
+        tx.insert(&vec![observed.started.clone()]).await?;
+        tx.insert(&vec![observed]).await?;
         tx.insert_with(&draft(number, 1), &PAST).await?;
         tx.insert(&claim(number, number, number)).await?;
         tx.insert(&job(number, number, 1).row(PAST)).await?;
         tx.insert(&profile(number)).await?;
-        tx.insert_with(&new_head(number, number), &PAST).await?;
+        tx.insert_with(&vec![new_head(number, number)], &PAST)
+            .await?;
     }
     Ok(())
 }

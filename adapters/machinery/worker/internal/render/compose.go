@@ -21,18 +21,52 @@ const noOp = "machine: {}\n"
 // names its patch, and answers the machinery's own encoding of the result, which
 // has been loaded again.
 func Compose(base string, patches []string) (string, error) {
+	text, _, err := ComposeAndValidate(base, patches, wire.Mode_MODE_UNSPECIFIED)
+
+	return text, err
+}
+
+// ComposeAndValidate also answers what Validate would say of the result, which is loaded once for
+// both. There is no verdict without a mode, or where Validate would refuse.
+func ComposeAndValidate(base string, patches []string, in wire.Mode) (string, *wire.Verdict, error) {
+	provider, err := merged(base, patches)
+	if err != nil {
+		return "", nil, err
+	}
+
+	text, loaded, err := encode(provider)
+	if err != nil || in == wire.Mode_MODE_UNSPECIFIED {
+		return text, nil, err
+	}
+
+	verdict, _ := validateLoaded(text, loaded, in)
+
+	return text, verdict, nil
+}
+
+func validateLoaded(text string, loaded coreconfig.Provider, in wire.Mode) (verdict *wire.Verdict, err error) {
+	defer Guard(&err)
+
+	if _, err := complete(text); err != nil {
+		return nil, err
+	}
+
+	return judge(loaded, in), nil
+}
+
+func merged(base string, patches []string) (coreconfig.Provider, error) {
 	if err := composeLimits(base, patches); err != nil {
-		return "", err
+		return nil, err
 	}
 
 	s, err := complete(base)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 
 	provider, err := loadBase(s)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 
 	if len(patches) == 0 && provider.CompleteForBoot() {
@@ -44,14 +78,14 @@ func Compose(base string, patches []string) (string, error) {
 		if err != nil {
 			var r *refusal.Refusal
 			if errors.As(err, &r) {
-				return "", r.Fragment(i)
+				return nil, r.Fragment(i)
 			}
 
-			return "", err
+			return nil, err
 		}
 	}
 
-	return encode(provider)
+	return provider, nil
 }
 
 func composeLimits(base string, patches []string) error {
@@ -113,26 +147,28 @@ func apply(provider coreconfig.Provider, text string) (out coreconfig.Provider, 
 	return out, nil
 }
 
-func encode(provider coreconfig.Provider) (string, error) {
+// encode answers the text, and what the machinery loads from it.
+func encode(provider coreconfig.Provider) (string, coreconfig.Provider, error) {
 	encoded, err := configpatcher.WithConfig(provider).Bytes()
 	if err != nil {
-		return "", refusal.New(wire.Class_CLASS_OUTPUT_DOES_NOT_LOAD).Saying(err)
+		return "", nil, refusal.New(wire.Class_CLASS_OUTPUT_DOES_NOT_LOAD).Saying(err)
 	}
 
 	if len(encoded) > limits.OutputBytes {
-		return "", refusal.New(wire.Class_CLASS_OUTPUT_TOO_LARGE)
+		return "", nil, refusal.New(wire.Class_CLASS_OUTPUT_TOO_LARGE)
 	}
 
-	if _, err := configloader.NewFromBytes(encoded); err != nil {
+	loaded, err := configloader.NewFromBytes(encoded)
+	if err != nil {
 		r := loadRefusal(err)
 		if r.Wire().GetClass() == wire.Class_CLASS_LOAD {
 			r.Wire().Class = wire.Class_CLASS_OUTPUT_DOES_NOT_LOAD
 		}
 
-		return "", r
+		return "", nil, r
 	}
 
-	return string(encoded), nil
+	return string(encoded), loaded, nil
 }
 
 // Guard turns a panic into a refusal without its text. Deferred around every call

@@ -48,6 +48,10 @@ func Validate(config string, in wire.Mode) (*wire.Verdict, error) {
 		return nil, err
 	}
 
+	return judge(provider, in), nil
+}
+
+func judge(provider coreconfig.Provider, in wire.Mode) *wire.Verdict {
 	warnings, err := provider.Validate(mode(in))
 
 	out := &wire.Verdict{Complete: provider.CompleteForBoot()}
@@ -62,7 +66,7 @@ func Validate(config string, in wire.Mode) (*wire.Verdict, error) {
 
 	describeMachine(provider, out)
 
-	return out, nil
+	return out
 }
 
 // flattenError lists nested errors one by one, each with the words the machinery

@@ -169,9 +169,7 @@ func Machinery(request *wire.Request) (*wire.Response, error) {
 
 		return &wire.Response{Outcome: &wire.Response_Accepted{Accepted: &wire.Accepted{}}}, err
 	case *wire.Request_Compose:
-		text, err := render.Compose(act.Compose.GetBase(), act.Compose.GetPatches())
-
-		return &wire.Response{Outcome: &wire.Response_Text{Text: text}}, err
+		return compose(act.Compose)
 	case *wire.Request_Validate:
 		verdict, err := render.Validate(act.Validate.GetConfig(), act.Validate.GetMode())
 
@@ -194,6 +192,15 @@ func describe() (*wire.Response, error) {
 	description.EvaluatorStamp, err = normalise.Stamp()
 
 	return &wire.Response{Outcome: &wire.Response_Description{Description: description}}, err
+}
+
+func compose(act *wire.Compose) (*wire.Response, error) {
+	text, verdict, err := render.ComposeAndValidate(act.GetBase(), act.GetPatches(), act.GetValidateIn())
+	if verdict == nil {
+		return &wire.Response{Outcome: &wire.Response_Text{Text: text}}, err
+	}
+
+	return &wire.Response{Outcome: &wire.Response_Validated{Validated: &wire.Validated{Text: text, Verdict: verdict}}}, nil
 }
 
 func parse(act *wire.Parse) (*wire.Response, error) {

@@ -3,6 +3,7 @@ package tree
 import (
 	"bytes"
 	"errors"
+	"slices"
 	"strings"
 
 	yaml "go.yaml.in/yaml/v4"
@@ -30,6 +31,11 @@ func Write(documents []*yaml.Node) (string, error) {
 	}
 
 	for range rewrites {
+		// What was read as it was written is written the same again.
+		if slices.EqualFunc(documents, read, identical) {
+			return text, nil
+		}
+
 		again, next, err := writeAndRead(read)
 		if err != nil {
 			return "", err
@@ -39,7 +45,7 @@ func Write(documents []*yaml.Node) (string, error) {
 			return text, nil
 		}
 
-		text, read = again, next
+		text, documents, read = again, read, next
 	}
 
 	return "", refusal.New(wire.Class_CLASS_UNWRITABLE)
@@ -161,6 +167,13 @@ func writeRefusal(err error) *refusal.Refusal {
 	}
 
 	return refusal.New(wire.Class_CLASS_UNWRITABLE)
+}
+
+// identical compares all that the encoder looks at.
+func identical(a, b *yaml.Node) bool {
+	return a.Kind == b.Kind && a.Style == b.Style && a.Tag == b.Tag && a.Value == b.Value && a.Anchor == b.Anchor &&
+		a.HeadComment == b.HeadComment && a.LineComment == b.LineComment && a.FootComment == b.FootComment &&
+		slices.EqualFunc(a.Content, b.Content, identical)
 }
 
 // same compares what trees mean: kinds, tags, values, anchors and aliases, not

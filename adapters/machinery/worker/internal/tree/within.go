@@ -16,8 +16,8 @@ func Within(text string) bool {
 	}
 
 	var s scan
-	for i := range len(text) {
-		if !s.take(text, i) {
+	for line := range strings.Lines(text) {
+		if !s.take(line) {
 			return false
 		}
 	}
@@ -33,51 +33,56 @@ func Within(text string) bool {
 
 type scan struct {
 	lines, colons, commas, brackets, escapes, markers int
-	// lead counts the indicators and blanks that begin the current line.
-	lead, widest int
-	leading      bool
+	// widest is the most indicators and blanks that begin a line.
+	widest int
 }
 
-// take counts one byte, and refuses one that a count cannot judge.
-func (s *scan) take(text string, i int) bool {
-	c := text[i]
-
-	if i == 0 || text[i-1] == '\n' {
-		s.lines++
-		s.lead, s.leading = 0, true
-
-		if strings.HasPrefix(text[i:], "---") {
-			s.markers++
-		}
+// counted holds the bytes that take looks at: nearly all are passed over.
+var counted = func() (table [256]bool) {
+	for _, c := range []byte(":,[{\\!&*%\r\xC2\xE2\xEF\xFE\xFF") {
+		table[c] = true
 	}
 
-	if s.leading {
-		if strings.IndexByte(" \t-?:", c) >= 0 {
-			s.lead++
-			s.widest = max(s.widest, s.lead)
-		} else {
-			s.leading = false
-		}
+	return table
+}()
+
+// take counts one line, and refuses one that a count cannot judge.
+func (s *scan) take(line string) bool {
+	s.lines++
+	s.widest = max(s.widest, len(line)-len(strings.TrimLeft(line, " \t-?:")))
+
+	if strings.HasPrefix(line, "---") {
+		s.markers++
 	}
 
-	switch c {
-	case ':':
-		s.colons++
-	case ',':
-		s.commas++
-	case '[', '{':
-		s.brackets++
-	case '\\':
-		s.escapes++
-	case '!', '&', '*':
-		// One of these begins a tag, an anchor or an alias only at a token's begin.
-		return i > 0 && strings.IndexByte(" \t\n,[{:-?", text[i-1]) < 0
-	case '%':
-		// A directive at the begin of a line.
-		return i > 0 && text[i-1] != '\n'
-	case '\r', 0xC2, 0xE2, 0xEF, 0xFE, 0xFF:
-		// May begin a line break of another kind, or another encoding.
-		return false
+	for i := range len(line) {
+		if !counted[line[i]] {
+			continue
+		}
+
+		switch line[i] {
+		case ':':
+			s.colons++
+		case ',':
+			s.commas++
+		case '[', '{':
+			s.brackets++
+		case '\\':
+			s.escapes++
+		case '!', '&', '*':
+			// One of these begins a tag, an anchor or an alias only at a token's begin.
+			if i == 0 || strings.IndexByte(" \t,[{:-?", line[i-1]) >= 0 {
+				return false
+			}
+		case '%':
+			// A directive at the begin of a line.
+			if i == 0 {
+				return false
+			}
+		default:
+			// May begin a line break of another kind, or another encoding.
+			return false
+		}
 	}
 
 	return true

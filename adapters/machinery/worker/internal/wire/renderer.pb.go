@@ -826,6 +826,7 @@ type Response struct {
 	//	*Response_Verdict
 	//	*Response_Flaws
 	//	*Response_Normalised
+	//	*Response_Validated
 	Outcome       isResponse_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -949,6 +950,15 @@ func (x *Response) GetNormalised() *Normalised {
 	return nil
 }
 
+func (x *Response) GetValidated() *Validated {
+	if x != nil {
+		if x, ok := x.Outcome.(*Response_Validated); ok {
+			return x.Validated
+		}
+	}
+	return nil
+}
+
 type isResponse_Outcome interface {
 	isResponse_Outcome()
 }
@@ -989,6 +999,10 @@ type Response_Normalised struct {
 	Normalised *Normalised `protobuf:"bytes,9,opt,name=normalised,proto3,oneof"`
 }
 
+type Response_Validated struct {
+	Validated *Validated `protobuf:"bytes,10,opt,name=validated,proto3,oneof"`
+}
+
 func (*Response_Refusal) isResponse_Outcome() {}
 
 func (*Response_Description) isResponse_Outcome() {}
@@ -1006,6 +1020,8 @@ func (*Response_Verdict) isResponse_Outcome() {}
 func (*Response_Flaws) isResponse_Outcome() {}
 
 func (*Response_Normalised) isResponse_Outcome() {}
+
+func (*Response_Validated) isResponse_Outcome() {}
 
 type Accepted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1907,9 +1923,12 @@ func (x *Check) GetText() string {
 }
 
 type Compose struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Base          string                 `protobuf:"bytes,1,opt,name=base,proto3" json:"base,omitempty"`
-	Patches       []string               `protobuf:"bytes,2,rep,name=patches,proto3" json:"patches,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Base    string                 `protobuf:"bytes,1,opt,name=base,proto3" json:"base,omitempty"`
+	Patches []string               `protobuf:"bytes,2,rep,name=patches,proto3" json:"patches,omitempty"`
+	// With a mode the answer may be Validated. It is the text alone where the validation ends in a
+	// refusal, and from a worker that does not know this member.
+	ValidateIn    Mode `protobuf:"varint,3,opt,name=validate_in,json=validateIn,proto3,enum=bronzeward.renderer.v1.Mode" json:"validate_in,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1958,6 +1977,65 @@ func (x *Compose) GetPatches() []string {
 	return nil
 }
 
+func (x *Compose) GetValidateIn() Mode {
+	if x != nil {
+		return x.ValidateIn
+	}
+	return Mode_MODE_UNSPECIFIED
+}
+
+type Validated struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Text          string                 `protobuf:"bytes,1,opt,name=text,proto3" json:"text,omitempty"`
+	Verdict       *Verdict               `protobuf:"bytes,2,opt,name=verdict,proto3" json:"verdict,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Validated) Reset() {
+	*x = Validated{}
+	mi := &file_renderer_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Validated) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Validated) ProtoMessage() {}
+
+func (x *Validated) ProtoReflect() protoreflect.Message {
+	mi := &file_renderer_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Validated.ProtoReflect.Descriptor instead.
+func (*Validated) Descriptor() ([]byte, []int) {
+	return file_renderer_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Validated) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *Validated) GetVerdict() *Verdict {
+	if x != nil {
+		return x.Verdict
+	}
+	return nil
+}
+
 type Validate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Config        string                 `protobuf:"bytes,1,opt,name=config,proto3" json:"config,omitempty"`
@@ -1968,7 +2046,7 @@ type Validate struct {
 
 func (x *Validate) Reset() {
 	*x = Validate{}
-	mi := &file_renderer_proto_msgTypes[17]
+	mi := &file_renderer_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1980,7 +2058,7 @@ func (x *Validate) String() string {
 func (*Validate) ProtoMessage() {}
 
 func (x *Validate) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[17]
+	mi := &file_renderer_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1993,7 +2071,7 @@ func (x *Validate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Validate.ProtoReflect.Descriptor instead.
 func (*Validate) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{17}
+	return file_renderer_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Validate) GetConfig() string {
@@ -2030,7 +2108,7 @@ type Verdict struct {
 
 func (x *Verdict) Reset() {
 	*x = Verdict{}
-	mi := &file_renderer_proto_msgTypes[18]
+	mi := &file_renderer_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2042,7 +2120,7 @@ func (x *Verdict) String() string {
 func (*Verdict) ProtoMessage() {}
 
 func (x *Verdict) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[18]
+	mi := &file_renderer_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2055,7 +2133,7 @@ func (x *Verdict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Verdict.ProtoReflect.Descriptor instead.
 func (*Verdict) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{18}
+	return file_renderer_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Verdict) GetWarnings() []string {
@@ -2123,7 +2201,7 @@ type CheckNormaliser struct {
 
 func (x *CheckNormaliser) Reset() {
 	*x = CheckNormaliser{}
-	mi := &file_renderer_proto_msgTypes[19]
+	mi := &file_renderer_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2135,7 +2213,7 @@ func (x *CheckNormaliser) String() string {
 func (*CheckNormaliser) ProtoMessage() {}
 
 func (x *CheckNormaliser) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[19]
+	mi := &file_renderer_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2148,7 +2226,7 @@ func (x *CheckNormaliser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CheckNormaliser.ProtoReflect.Descriptor instead.
 func (*CheckNormaliser) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{19}
+	return file_renderer_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CheckNormaliser) GetNormaliser() string {
@@ -2169,7 +2247,7 @@ type Flaws struct {
 
 func (x *Flaws) Reset() {
 	*x = Flaws{}
-	mi := &file_renderer_proto_msgTypes[20]
+	mi := &file_renderer_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2181,7 +2259,7 @@ func (x *Flaws) String() string {
 func (*Flaws) ProtoMessage() {}
 
 func (x *Flaws) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[20]
+	mi := &file_renderer_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2194,7 +2272,7 @@ func (x *Flaws) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flaws.ProtoReflect.Descriptor instead.
 func (*Flaws) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{20}
+	return file_renderer_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Flaws) GetSyntaxLine() uint32 {
@@ -2225,7 +2303,7 @@ type Normalise struct {
 
 func (x *Normalise) Reset() {
 	*x = Normalise{}
-	mi := &file_renderer_proto_msgTypes[21]
+	mi := &file_renderer_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2237,7 +2315,7 @@ func (x *Normalise) String() string {
 func (*Normalise) ProtoMessage() {}
 
 func (x *Normalise) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[21]
+	mi := &file_renderer_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2250,7 +2328,7 @@ func (x *Normalise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Normalise.ProtoReflect.Descriptor instead.
 func (*Normalise) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{21}
+	return file_renderer_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Normalise) GetNormaliser() string {
@@ -2299,7 +2377,7 @@ type Normalised struct {
 
 func (x *Normalised) Reset() {
 	*x = Normalised{}
-	mi := &file_renderer_proto_msgTypes[22]
+	mi := &file_renderer_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2311,7 +2389,7 @@ func (x *Normalised) String() string {
 func (*Normalised) ProtoMessage() {}
 
 func (x *Normalised) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[22]
+	mi := &file_renderer_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2324,7 +2402,7 @@ func (x *Normalised) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Normalised.ProtoReflect.Descriptor instead.
 func (*Normalised) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{22}
+	return file_renderer_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Normalised) GetUsable() bool {
@@ -2352,7 +2430,7 @@ type Collection struct {
 
 func (x *Collection) Reset() {
 	*x = Collection{}
-	mi := &file_renderer_proto_msgTypes[23]
+	mi := &file_renderer_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2364,7 +2442,7 @@ func (x *Collection) String() string {
 func (*Collection) ProtoMessage() {}
 
 func (x *Collection) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[23]
+	mi := &file_renderer_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2377,7 +2455,7 @@ func (x *Collection) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Collection.ProtoReflect.Descriptor instead.
 func (*Collection) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{23}
+	return file_renderer_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Collection) GetName() string {
@@ -2416,7 +2494,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_renderer_proto_msgTypes[24]
+	mi := &file_renderer_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2428,7 +2506,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_renderer_proto_msgTypes[24]
+	mi := &file_renderer_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2441,7 +2519,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_renderer_proto_rawDescGZIP(), []int{24}
+	return file_renderer_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Refusal) GetClass() Class {
@@ -2511,7 +2589,7 @@ const file_renderer_proto_rawDesc = "" +
 	"\x10check_normaliser\x18\t \x01(\v2'.bronzeward.renderer.v1.CheckNormaliserH\x00R\x0fcheckNormaliser\x12A\n" +
 	"\tnormalise\x18\n" +
 	" \x01(\v2!.bronzeward.renderer.v1.NormaliseH\x00R\tnormaliseB\x05\n" +
-	"\x03act\"\xac\x04\n" +
+	"\x03act\"\xef\x04\n" +
 	"\bResponse\x12;\n" +
 	"\arefusal\x18\x01 \x01(\v2\x1f.bronzeward.renderer.v1.RefusalH\x00R\arefusal\x12G\n" +
 	"\vdescription\x18\x02 \x01(\v2#.bronzeward.renderer.v1.DescriptionH\x00R\vdescription\x122\n" +
@@ -2523,7 +2601,9 @@ const file_renderer_proto_rawDesc = "" +
 	"\x05flaws\x18\b \x01(\v2\x1d.bronzeward.renderer.v1.FlawsH\x00R\x05flaws\x12D\n" +
 	"\n" +
 	"normalised\x18\t \x01(\v2\".bronzeward.renderer.v1.NormalisedH\x00R\n" +
-	"normalisedB\t\n" +
+	"normalised\x12A\n" +
+	"\tvalidated\x18\n" +
+	" \x01(\v2!.bronzeward.renderer.v1.ValidatedH\x00R\tvalidatedB\t\n" +
 	"\aoutcome\"\n" +
 	"\n" +
 	"\bAccepted\"\n" +
@@ -2588,10 +2668,15 @@ const file_renderer_proto_rawDesc = "" +
 	"\x04step\"S\n" +
 	"\x05Check\x126\n" +
 	"\x06source\x18\x01 \x01(\x0e2\x1e.bronzeward.renderer.v1.SourceR\x06source\x12\x12\n" +
-	"\x04text\x18\x02 \x01(\tR\x04text\"7\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\"v\n" +
 	"\aCompose\x12\x12\n" +
 	"\x04base\x18\x01 \x01(\tR\x04base\x12\x18\n" +
-	"\apatches\x18\x02 \x03(\tR\apatches\"T\n" +
+	"\apatches\x18\x02 \x03(\tR\apatches\x12=\n" +
+	"\vvalidate_in\x18\x03 \x01(\x0e2\x1c.bronzeward.renderer.v1.ModeR\n" +
+	"validateIn\"Z\n" +
+	"\tValidated\x12\x12\n" +
+	"\x04text\x18\x01 \x01(\tR\x04text\x129\n" +
+	"\averdict\x18\x02 \x01(\v2\x1f.bronzeward.renderer.v1.VerdictR\averdict\"T\n" +
 	"\bValidate\x12\x16\n" +
 	"\x06config\x18\x01 \x01(\tR\x06config\x120\n" +
 	"\x04mode\x18\x02 \x01(\x0e2\x1c.bronzeward.renderer.v1.ModeR\x04mode\"\xea\x02\n" +
@@ -2737,7 +2822,7 @@ func file_renderer_proto_rawDescGZIP() []byte {
 }
 
 var file_renderer_proto_enumTypes = make([]protoimpl.EnumInfo, 9)
-var file_renderer_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
+var file_renderer_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_renderer_proto_goTypes = []any{
 	(Format)(0),              // 0: bronzeward.renderer.v1.Format
 	(Kind)(0),                // 1: bronzeward.renderer.v1.Kind
@@ -2765,14 +2850,15 @@ var file_renderer_proto_goTypes = []any{
 	(*Step)(nil),             // 23: bronzeward.renderer.v1.Step
 	(*Check)(nil),            // 24: bronzeward.renderer.v1.Check
 	(*Compose)(nil),          // 25: bronzeward.renderer.v1.Compose
-	(*Validate)(nil),         // 26: bronzeward.renderer.v1.Validate
-	(*Verdict)(nil),          // 27: bronzeward.renderer.v1.Verdict
-	(*CheckNormaliser)(nil),  // 28: bronzeward.renderer.v1.CheckNormaliser
-	(*Flaws)(nil),            // 29: bronzeward.renderer.v1.Flaws
-	(*Normalise)(nil),        // 30: bronzeward.renderer.v1.Normalise
-	(*Normalised)(nil),       // 31: bronzeward.renderer.v1.Normalised
-	(*Collection)(nil),       // 32: bronzeward.renderer.v1.Collection
-	(*Refusal)(nil),          // 33: bronzeward.renderer.v1.Refusal
+	(*Validated)(nil),        // 26: bronzeward.renderer.v1.Validated
+	(*Validate)(nil),         // 27: bronzeward.renderer.v1.Validate
+	(*Verdict)(nil),          // 28: bronzeward.renderer.v1.Verdict
+	(*CheckNormaliser)(nil),  // 29: bronzeward.renderer.v1.CheckNormaliser
+	(*Flaws)(nil),            // 30: bronzeward.renderer.v1.Flaws
+	(*Normalise)(nil),        // 31: bronzeward.renderer.v1.Normalise
+	(*Normalised)(nil),       // 32: bronzeward.renderer.v1.Normalised
+	(*Collection)(nil),       // 33: bronzeward.renderer.v1.Collection
+	(*Refusal)(nil),          // 34: bronzeward.renderer.v1.Refusal
 }
 var file_renderer_proto_depIdxs = []int32{
 	12, // 0: bronzeward.renderer.v1.Request.describe:type_name -> bronzeward.renderer.v1.Describe
@@ -2781,41 +2867,44 @@ var file_renderer_proto_depIdxs = []int32{
 	20, // 3: bronzeward.renderer.v1.Request.list_secret_fields:type_name -> bronzeward.renderer.v1.ListSecretFields
 	24, // 4: bronzeward.renderer.v1.Request.check:type_name -> bronzeward.renderer.v1.Check
 	25, // 5: bronzeward.renderer.v1.Request.compose:type_name -> bronzeward.renderer.v1.Compose
-	26, // 6: bronzeward.renderer.v1.Request.validate:type_name -> bronzeward.renderer.v1.Validate
-	28, // 7: bronzeward.renderer.v1.Request.check_normaliser:type_name -> bronzeward.renderer.v1.CheckNormaliser
-	30, // 8: bronzeward.renderer.v1.Request.normalise:type_name -> bronzeward.renderer.v1.Normalise
-	33, // 9: bronzeward.renderer.v1.Response.refusal:type_name -> bronzeward.renderer.v1.Refusal
+	27, // 6: bronzeward.renderer.v1.Request.validate:type_name -> bronzeward.renderer.v1.Validate
+	29, // 7: bronzeward.renderer.v1.Request.check_normaliser:type_name -> bronzeward.renderer.v1.CheckNormaliser
+	31, // 8: bronzeward.renderer.v1.Request.normalise:type_name -> bronzeward.renderer.v1.Normalise
+	34, // 9: bronzeward.renderer.v1.Response.refusal:type_name -> bronzeward.renderer.v1.Refusal
 	13, // 10: bronzeward.renderer.v1.Response.description:type_name -> bronzeward.renderer.v1.Description
 	17, // 11: bronzeward.renderer.v1.Response.tree:type_name -> bronzeward.renderer.v1.Tree
 	21, // 12: bronzeward.renderer.v1.Response.secret_fields:type_name -> bronzeward.renderer.v1.SecretFields
 	11, // 13: bronzeward.renderer.v1.Response.accepted:type_name -> bronzeward.renderer.v1.Accepted
-	27, // 14: bronzeward.renderer.v1.Response.verdict:type_name -> bronzeward.renderer.v1.Verdict
-	29, // 15: bronzeward.renderer.v1.Response.flaws:type_name -> bronzeward.renderer.v1.Flaws
-	31, // 16: bronzeward.renderer.v1.Response.normalised:type_name -> bronzeward.renderer.v1.Normalised
-	14, // 17: bronzeward.renderer.v1.Description.limits:type_name -> bronzeward.renderer.v1.Limits
-	0,  // 18: bronzeward.renderer.v1.Parse.format:type_name -> bronzeward.renderer.v1.Format
-	0,  // 19: bronzeward.renderer.v1.Encode.format:type_name -> bronzeward.renderer.v1.Format
-	17, // 20: bronzeward.renderer.v1.Encode.tree:type_name -> bronzeward.renderer.v1.Tree
-	18, // 21: bronzeward.renderer.v1.Tree.documents:type_name -> bronzeward.renderer.v1.Document
-	19, // 22: bronzeward.renderer.v1.Document.nodes:type_name -> bronzeward.renderer.v1.Node
-	1,  // 23: bronzeward.renderer.v1.Node.kind:type_name -> bronzeward.renderer.v1.Kind
-	2,  // 24: bronzeward.renderer.v1.Node.style:type_name -> bronzeward.renderer.v1.Style
-	3,  // 25: bronzeward.renderer.v1.ListSecretFields.source:type_name -> bronzeward.renderer.v1.Source
-	22, // 26: bronzeward.renderer.v1.SecretFields.fields:type_name -> bronzeward.renderer.v1.SecretField
-	23, // 27: bronzeward.renderer.v1.SecretField.steps:type_name -> bronzeward.renderer.v1.Step
-	4,  // 28: bronzeward.renderer.v1.SecretField.placement:type_name -> bronzeward.renderer.v1.Placement
-	3,  // 29: bronzeward.renderer.v1.Check.source:type_name -> bronzeward.renderer.v1.Source
-	5,  // 30: bronzeward.renderer.v1.Validate.mode:type_name -> bronzeward.renderer.v1.Mode
-	6,  // 31: bronzeward.renderer.v1.Verdict.machine_type:type_name -> bronzeward.renderer.v1.MachineType
-	7,  // 32: bronzeward.renderer.v1.Verdict.kubernetes:type_name -> bronzeward.renderer.v1.KubernetesCheck
-	32, // 33: bronzeward.renderer.v1.Normalised.collections:type_name -> bronzeward.renderer.v1.Collection
-	8,  // 34: bronzeward.renderer.v1.Refusal.class:type_name -> bronzeward.renderer.v1.Class
-	23, // 35: bronzeward.renderer.v1.Refusal.steps:type_name -> bronzeward.renderer.v1.Step
-	36, // [36:36] is the sub-list for method output_type
-	36, // [36:36] is the sub-list for method input_type
-	36, // [36:36] is the sub-list for extension type_name
-	36, // [36:36] is the sub-list for extension extendee
-	0,  // [0:36] is the sub-list for field type_name
+	28, // 14: bronzeward.renderer.v1.Response.verdict:type_name -> bronzeward.renderer.v1.Verdict
+	30, // 15: bronzeward.renderer.v1.Response.flaws:type_name -> bronzeward.renderer.v1.Flaws
+	32, // 16: bronzeward.renderer.v1.Response.normalised:type_name -> bronzeward.renderer.v1.Normalised
+	26, // 17: bronzeward.renderer.v1.Response.validated:type_name -> bronzeward.renderer.v1.Validated
+	14, // 18: bronzeward.renderer.v1.Description.limits:type_name -> bronzeward.renderer.v1.Limits
+	0,  // 19: bronzeward.renderer.v1.Parse.format:type_name -> bronzeward.renderer.v1.Format
+	0,  // 20: bronzeward.renderer.v1.Encode.format:type_name -> bronzeward.renderer.v1.Format
+	17, // 21: bronzeward.renderer.v1.Encode.tree:type_name -> bronzeward.renderer.v1.Tree
+	18, // 22: bronzeward.renderer.v1.Tree.documents:type_name -> bronzeward.renderer.v1.Document
+	19, // 23: bronzeward.renderer.v1.Document.nodes:type_name -> bronzeward.renderer.v1.Node
+	1,  // 24: bronzeward.renderer.v1.Node.kind:type_name -> bronzeward.renderer.v1.Kind
+	2,  // 25: bronzeward.renderer.v1.Node.style:type_name -> bronzeward.renderer.v1.Style
+	3,  // 26: bronzeward.renderer.v1.ListSecretFields.source:type_name -> bronzeward.renderer.v1.Source
+	22, // 27: bronzeward.renderer.v1.SecretFields.fields:type_name -> bronzeward.renderer.v1.SecretField
+	23, // 28: bronzeward.renderer.v1.SecretField.steps:type_name -> bronzeward.renderer.v1.Step
+	4,  // 29: bronzeward.renderer.v1.SecretField.placement:type_name -> bronzeward.renderer.v1.Placement
+	3,  // 30: bronzeward.renderer.v1.Check.source:type_name -> bronzeward.renderer.v1.Source
+	5,  // 31: bronzeward.renderer.v1.Compose.validate_in:type_name -> bronzeward.renderer.v1.Mode
+	28, // 32: bronzeward.renderer.v1.Validated.verdict:type_name -> bronzeward.renderer.v1.Verdict
+	5,  // 33: bronzeward.renderer.v1.Validate.mode:type_name -> bronzeward.renderer.v1.Mode
+	6,  // 34: bronzeward.renderer.v1.Verdict.machine_type:type_name -> bronzeward.renderer.v1.MachineType
+	7,  // 35: bronzeward.renderer.v1.Verdict.kubernetes:type_name -> bronzeward.renderer.v1.KubernetesCheck
+	33, // 36: bronzeward.renderer.v1.Normalised.collections:type_name -> bronzeward.renderer.v1.Collection
+	8,  // 37: bronzeward.renderer.v1.Refusal.class:type_name -> bronzeward.renderer.v1.Class
+	23, // 38: bronzeward.renderer.v1.Refusal.steps:type_name -> bronzeward.renderer.v1.Step
+	39, // [39:39] is the sub-list for method output_type
+	39, // [39:39] is the sub-list for method input_type
+	39, // [39:39] is the sub-list for extension type_name
+	39, // [39:39] is the sub-list for extension extendee
+	0,  // [0:39] is the sub-list for field type_name
 }
 
 func init() { file_renderer_proto_init() }
@@ -2844,21 +2933,22 @@ func file_renderer_proto_init() {
 		(*Response_Verdict)(nil),
 		(*Response_Flaws)(nil),
 		(*Response_Normalised)(nil),
+		(*Response_Validated)(nil),
 	}
 	file_renderer_proto_msgTypes[14].OneofWrappers = []any{
 		(*Step_Key)(nil),
 		(*Step_Index)(nil),
 	}
-	file_renderer_proto_msgTypes[20].OneofWrappers = []any{}
-	file_renderer_proto_msgTypes[23].OneofWrappers = []any{}
+	file_renderer_proto_msgTypes[21].OneofWrappers = []any{}
 	file_renderer_proto_msgTypes[24].OneofWrappers = []any{}
+	file_renderer_proto_msgTypes[25].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_renderer_proto_rawDesc), len(file_renderer_proto_rawDesc)),
 			NumEnums:      9,
-			NumMessages:   25,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

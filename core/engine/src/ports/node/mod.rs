@@ -6,6 +6,7 @@
 
 mod failure;
 
+use std::any::Any;
 use std::future::Future;
 use std::time::Duration;
 
@@ -43,6 +44,7 @@ pub struct TalosAccess {
     key: Zeroizing<Vec<u8>>,
     expires: Option<DbTime>,
     forwarders: Vec<Forwarder>,
+    prepared: Option<Box<dyn Any + Send + Sync>>,
 }
 
 impl TalosAccess {
@@ -55,6 +57,7 @@ impl TalosAccess {
             key: Zeroizing::new(key),
             expires: None,
             forwarders: Vec::new(),
+            prepared: None,
         }
     }
 
@@ -69,6 +72,19 @@ impl TalosAccess {
     #[must_use]
     pub fn through(self, forwarders: Vec<Forwarder>) -> Self {
         Self { forwarders, ..self }
+    }
+
+    /// With what a client has made of its keys, so that no connection makes that again.
+    #[must_use]
+    pub fn preparing(self, made: impl Any + Send + Sync) -> Self {
+        Self {
+            prepared: Some(Box::new(made)),
+            ..self
+        }
+    }
+
+    pub fn prepared<T: Any>(&self) -> Option<&T> {
+        self.prepared.as_deref()?.downcast_ref()
     }
 
     pub fn forwarders(&self) -> &[Forwarder] {

@@ -90,6 +90,9 @@ pub struct DraftsOf(pub Option<ClusterId>);
 /// A draft's entries, in their order.
 pub struct EntriesOf(pub DraftId);
 
+/// The same of several drafts, draft by draft.
+pub struct EntriesOfEach(pub std::collections::BTreeSet<DraftId>);
+
 /// A draft's next revision under a fresh token, and its next state if it has one.
 pub struct DraftChange {
     pub token: EtagToken,

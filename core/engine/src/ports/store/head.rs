@@ -90,7 +90,14 @@ pub struct FragmentRevisionRow {
     pub created_at: DbTime,
 }
 
-/// An import base revision as it is compiled: its baseline is read by nobody.
+/// What of an import base revision is compiled.
+pub struct BaseText {
+    pub id: ImportBaseRevisionId,
+    pub document: String,
+    pub declarations: Declarations,
+}
+
+/// An import base revision as it is compared: its baseline is read by nobody.
 #[derive(Clone)]
 pub struct ImportBaseRow {
     pub id: ImportBaseRevisionId,
@@ -183,7 +190,7 @@ pub struct RevisionsOf(pub HeadRow);
 
 /// Which references are asked for; they come by name.
 pub enum ReferenceFilter {
-    Of(RevisionId),
+    Of(BTreeSet<RevisionId>),
     Named(ClusterId, BTreeSet<reference::Name>),
     /// Those whose value has one of these keyed digests.
     Digests(ClusterId, BTreeSet<[u8; 32]>),

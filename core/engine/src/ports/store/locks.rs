@@ -10,7 +10,7 @@ use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ClusterId, HeadId, MachineId, PrincipalId};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{IdempotencyRecord, Reply, RequestKey};
 use crate::rows::{HeadRow, MachineRow, PrincipalRow};
 
 /// A row lock's strength; `None` where a caller passes `Option<LockMode>` reads unlocked,
@@ -55,6 +55,13 @@ pub trait Locks {
     /// the lock manager's queue is fair where row locks are not.
     fn lock_installation(&mut self, mode: Option<LockMode>) -> impl Reply<Installation>;
 
+    /// [`Self::lock_key`], [`Self::lock_installation`], and the key's record as it is under both.
+    fn lock_request(
+        &mut self,
+        key: RequestKey,
+        mode: Option<LockMode>,
+    ) -> impl Reply<(Installation, Option<IdempotencyRecord>)>;
+
     /// Machine rows, and each one's state row when `state_mode` is given.
     fn lock_machines(
         &mut self,
@@ -73,6 +80,9 @@ pub trait Locks {
         &mut self,
         principals: &BTreeMap<PrincipalId, Option<LockMode>>,
     ) -> impl Reply<Vec<PrincipalRow>>;
+
+    /// A principal's row, of which nothing is read.
+    fn hold_principal(&mut self, id: PrincipalId, mode: Option<LockMode>) -> impl Reply<()>;
 
     /// The cluster's rollout row, which only commitments take.
     fn lock_rollout(&mut self, cluster: ClusterId) -> impl Reply<()>;

@@ -140,7 +140,8 @@ pub struct MachineFilter {
     pub name: Option<MachineName>,
 }
 
-pub struct LastEndpointChange(pub MachineId);
+/// When a cluster's machines got other endpoints, by machine and revision.
+pub struct EndpointChangesIn(pub ClusterId);
 
 pub trait InventoryReads {
     /// Whether a machine's configuration was imported into the cluster, or is being.

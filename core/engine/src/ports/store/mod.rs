@@ -36,7 +36,10 @@ mod verbs;
 
 use std::future::Future;
 
+use bronzeward_core::principal::Principal;
+use bronzeward_core::principal::token::Token;
 use bronzeward_core::time::DbTime;
+use bronzeward_words::id::TokenId;
 
 pub use adoption::*;
 pub use app::*;
@@ -100,6 +103,13 @@ pub trait Store: Send + Sync + 'static {
     /// A read-committed transaction.
     fn begin(&self) -> impl Reply<Self::Tx>;
 
+    /// [`Self::begin`] for who ends the transaction at its first failure. A call that answers
+    /// nothing may then return before it is carried out. It still is, before the next one; its
+    /// failure is that of a later call, of [`StoreTx::settle`] or of the commit.
+    fn begin_deferring(&self) -> impl Reply<Self::Tx> {
+        self.begin()
+    }
+
     /// A read-only REPEATABLE READ transaction: one state of the database.
     fn snapshot(&self) -> impl Reply<Self::Snapshot>;
 
@@ -113,6 +123,26 @@ pub trait Store: Send + Sync + 'static {
             now
         }
     }
+
+    /// The human of this issuer and subject, with the moment of the reading. As with the clock, a
+    /// store may have a shorter way.
+    fn person(&self, issuer: &str, subject: &str) -> impl Reply<(Option<Principal>, Moment)> {
+        async {
+            let mut snapshot = self.snapshot().await?;
+            let person = snapshot.read(PrincipalBy::human(issuer, subject)).await?;
+            Ok((person, Moment::closing(snapshot).await?))
+        }
+    }
+
+    /// The same for a service identity's token and its owner.
+    fn bearer(&self, token: TokenId) -> impl Reply<Option<(Token, Principal, Moment)>> {
+        async move {
+            let mut snapshot = self.snapshot().await?;
+            let found = snapshot.read(token).await?;
+            let moment = Moment::closing(snapshot).await?;
+            Ok(found.map(|(token, owner)| (token, owner, moment)))
+        }
+    }
 }
 
 /// One state of the database, read only.
@@ -123,6 +153,9 @@ pub trait Snapshot: StoreReads + Send + 'static {
 
 /// One open transaction. Dropping it open leaves nothing of it behind.
 pub trait StoreTx: StoreReads + StoreWrites + 'static {
+    /// Waits until every call so far is carried out.
+    fn settle(&mut self) -> impl Reply<()>;
+
     /// Sends COMMIT. Refused as a fault when a statement of this transaction failed,
     /// since the database would answer such a COMMIT with a silent ROLLBACK.
     fn commit(self) -> impl Reply<()>;

@@ -3,6 +3,8 @@
 //! An observation is two rows: its beginning, written before the node is dialled, and its
 //! completion. Where observations are compared, they stand in the order of their beginnings.
 
+use std::collections::BTreeSet;
+
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ClusterId, MachineId};
@@ -32,6 +34,9 @@ pub enum LastObservation {
     /// Of those that asked for etcd.
     OfEtcd(MachineId),
 }
+
+/// [`LastObservation::OfConfiguration`] of each of these machines that has one, in no order.
+pub struct LastConfigurations(pub BTreeSet<MachineId>);
 
 pub trait ObservationReads {
     /// The machines with an Applied, not retired, that no plan's operation holds, whose

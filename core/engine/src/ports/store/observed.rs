@@ -14,7 +14,6 @@ use bronzeward_words::id::{
     ActId, DecisionId, EpochId, MachineId, ModuleSetId, OperationId, ReleaseId, VerificationId,
 };
 use bronzeward_words::observed::{DecisionState, FailureCode, Normalization};
-use serde_json::Value as Json;
 
 use crate::ports::provider::Ciphertext;
 use crate::ports::store::{Find, Insert, List, Lock, Read, Save, Set};
@@ -31,7 +30,7 @@ pub trait ObservedReads:
     + Find<KeptInputs, Input>
     + Find<AllCollections, Collection>
     + Find<RowsOf, Row>
-    + Find<DesiredIn, (MachineId, Json)>
+    + Find<DesiredIn, (MachineId, String)>
     + Read<DecisionId, Decision>
     + Find<DecisionFilter, Decision>
     + Read<RunNamed, Run>

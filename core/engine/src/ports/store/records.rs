@@ -26,27 +26,28 @@ use bronzeward_words::name::MachineName;
 
 use crate::ports::store::{
     ActFilter, ActRow, AlertRow, AlertsOf, AllClusters, AllTokens, AnnouncementRow, ApprovalRecord,
-    ApprovedAt, AssignmentOf, AssignmentRevisionRow, AttemptsOf, CheckRecord, ClaimChange,
-    ClaimFilter, ClaimOfKey, ClusterRow, ContinuationReads, ControlPlaneReads, DependencyAlert,
-    DependencyReads, DependencyRow, DependentsOf, Desired, DisplayName, DraftChange, DraftsOf,
-    DriftEnd, DriftOf, EndpointChange, EntriesOf, EntryInto, EntryOfDraft, EntryRow, EventsOf,
+    ApprovedAt, AssignmentOf, AssignmentRevisionRow, AttemptsOf, BaseText, CheckRecord,
+    ClaimChange, ClaimFilter, ClaimOfKey, ClusterRow, CompiledIn, CompiledRow, ContinuationReads,
+    ControlPlaneReads, CoveredRow, DependencyAlert, DependencyReads, DependencyRow, DependentsOf,
+    Desired, DisplayName, DraftChange, DraftsOf, DriftEnd, DriftOf, EndpointChange,
+    EndpointChangesIn, EntriesOf, EntriesOfEach, EntryInto, EntryOfDraft, EntryRow, EventsOf,
     ExitFrom, Find, FragmentRevisionRow, HeadMove, HeadsNamed, HeadsOf, IdempotencyRecord,
     Idempotent, ImportBaseRow, InClasses, Insert, InsertWith, InventoryReads, LastAnnouncement,
-    LastEndpointChange, LastMark, LastObservation, LastRefusal, LeftOut, LeftOutOf, List,
+    LastConfigurations, LastMark, LastObservation, LastRefusal, LeftOut, LeftOutOf, List,
     ListedToken, LiveClaims, Lock, Locks, MachineBy, MachineFilter, MachineOfPlan, MachinesOf,
-    MarkRow, MonitorStep, NewAccounting, NewAdoption, NewApprovalRevocation, NewAssignment,
-    NewCancellation, NewClaim, NewCluster, NewContinuation, NewDecommission, NewDraft, NewFragment,
-    NewFreeze, NewHead, NewHuman, NewIdentityRevocation, NewImportBase, NewMachine, NewProfile,
-    NewReferences, NewRelease, NewScopeAccounting, NewScopeMark, NewScopeRelease,
-    NewServiceIdentity, NewUnfreeze, ObservationReads, ObservationsOf, ObservedAfter,
-    ObservedReads, ObservedWrites, OperationChange, OperationFilter, OperationOf, OperationReads,
-    PlanChange, PlanFilter, PlanReads, PlanRecord, PlanRow, PreviewResultRow, PreviewRow,
-    PrincipalBy, ProfileRevisionRow, ProvenanceOf, ProvenanceRow, Read, RecoveryEntry,
-    RecoveryExit, RecoveryReads, ReferenceFilter, ReferenceRow, ReleaseMachineRow, ReleaseReads,
-    ReleaseRow, ReleaseSourceRow, ReleasesOf, RequestKey, RequestReads, ResponseRecord, ResultOf,
-    RevisionsOf, RevokedAt, Save, ScopeAccountingOf, ScopeIn, Seed, Set, SightingsOf, SourceReads,
-    SourcesOf, StandingReads, TheMonitor, TimelineReads, TimelineWrites, TokenReads, Unended,
-    VersionsOf,
+    MarkRow, MonitorStep, NamedSourcesOf, NewAccounting, NewAdoption, NewApprovalRevocation,
+    NewAssignment, NewCancellation, NewClaim, NewCluster, NewContinuation, NewDecommission,
+    NewDraft, NewFragment, NewFreeze, NewHead, NewHuman, NewIdentityRevocation, NewImportBase,
+    NewMachine, NewProfile, NewReferences, NewRelease, NewScopeAccounting, NewScopeMark,
+    NewScopeRelease, NewServiceIdentity, NewUnfreeze, ObservationReads, ObservationsOf,
+    ObservedAfter, ObservedAfterEach, ObservedReads, ObservedWrites, OperationChange,
+    OperationFilter, OperationOf, OperationReads, PlanChange, PlanFilter, PlanReads, PlanRecord,
+    PlanRow, PreviewResultRow, PreviewRow, PrincipalBy, ProfileRevisionRow, ProvenanceOf,
+    ProvenanceRow, Read, RecoveryEntry, RecoveryExit, RecoveryReads, ReferenceFilter, ReferenceRow,
+    ReleaseMachineRow, ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleasesOf, RequestKey,
+    RequestReads, ResponseRecord, ResultOf, RevisionsOf, RevokedAt, Save, ScopeAccountingOf,
+    ScopeIn, Seed, Set, SightingsOf, SourceReads, SourcesOf, StandingReads, TheMonitor,
+    TimelineReads, TimelineWrites, TokenReads, Unended, VersionsOf,
 };
 use crate::rows::{
     AppliedRow, ApprovalRow, ClaimRow, DraftRow, HeadRow, MachineRow, OperationRow, PlanStateRow,
@@ -67,16 +68,18 @@ pub trait StoreReads:
     + Read<MachineBy, MachineId>
     + Find<Vec<MachineId>, MachineRow>
     + List<MachineFilter, MachineId, MachineRow>
-    + Read<LastEndpointChange, TimelineRevision>
+    + Find<EndpointChangesIn, (MachineId, TimelineRevision)>
     + Read<DraftId, DraftRow>
     + List<DraftsOf, DraftId, DraftRow>
     + Find<EntriesOf, EntryOfDraft>
+    + Find<EntriesOfEach, (DraftId, EntryOfDraft)>
     + Read<HeadId, HeadRow>
     + Read<AssignmentOf, AssignmentAt>
     + Find<HeadsNamed, HeadRow>
     + List<HeadsOf, HeadId, HeadRow>
     + List<RevisionsOf, RevisionId, RevisionId>
     + Read<ImportBaseRevisionId, ImportBaseRow>
+    + Find<BTreeSet<ImportBaseRevisionId>, BaseText>
     + Find<BTreeSet<FragmentRevisionId>, FragmentRevisionRow>
     + Find<BTreeSet<ProfileRevisionId>, ProfileRevisionRow>
     + Find<BTreeSet<AssignmentRevisionId>, AssignmentRevisionRow>
@@ -92,9 +95,11 @@ pub trait StoreReads:
     + Read<BoundDraft, ReleaseRow>
     + List<ReleasesOf, ReleaseId, ReleaseRow>
     + Read<(ReleaseId, MachineId), ReleaseMachineRow>
-    + Find<MachinesOf, ReleaseMachineRow>
-    + Find<SourcesOf, ReleaseSourceRow>
-    + Find<LeftOutOf, LeftOut>
+    + Find<MachinesOf, CoveredRow>
+    + Find<CompiledIn, CompiledRow>
+    + Find<SourcesOf, (ReleaseId, ReleaseSourceRow)>
+    + Find<NamedSourcesOf, ReleaseSourceRow>
+    + Find<LeftOutOf, (ReleaseId, LeftOut)>
     + Find<ProvenanceOf, ProvenanceRow>
     + Read<DependencyId, DependencyRow>
     + Find<VersionsOf, StatusRow>
@@ -113,7 +118,9 @@ pub trait StoreReads:
     + Find<AttemptsOf, Attempt>
     + Read<ObservationId, Observation>
     + Read<LastObservation, Observation>
+    + Find<LastConfigurations, Observation>
     + Find<ObservedAfter, Observation>
+    + Find<ObservedAfterEach, Observation>
     + Find<SightingsOf, (MachineId, Sightings)>
     + List<ObservationsOf, ObservationId, Observation>
     + Read<DriftOf, OpenDrift>
@@ -167,7 +174,7 @@ pub trait StoreWrites:
     + InsertWith<NewDraft, DbTime>
     + Save<DraftId, DraftChange>
     + Set<DraftId, EntryOfDraft>
-    + InsertWith<NewHead, DbTime>
+    + InsertWith<Vec<NewHead>, DbTime>
     + Save<HeadId, HeadMove>
     + InsertWith<NewImportBase, Sanitized>
     + InsertWith<NewFragment, Sanitized>
@@ -201,8 +208,8 @@ pub trait StoreWrites:
     + Insert<ResponseRecord>
     + Insert<NewAccounting>
     + Insert<NewAdoption>
-    + Insert<Started>
-    + Insert<Observation>
+    + Insert<Vec<Started>>
+    + Insert<Vec<Observation>>
     + InsertWith<OpenDrift, DbTime>
     + Set<MachineId, OpenDrift>
     + Set<MachineId, DriftEnd>

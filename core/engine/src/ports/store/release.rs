@@ -2,11 +2,13 @@
 //!
 //! A release is written once, by its publication's commit.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bronzeward_core::dependency::Classification;
 use bronzeward_core::dependency::status::Status;
 use bronzeward_core::principal::Signed;
 use bronzeward_core::release::{BoundDraft, RendererRecord, TransitKey};
-use bronzeward_core::revision::Revision;
+use bronzeward_core::revision::{Revision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::reference::Version;
 use bronzeward_words::canonical::Digest;
@@ -92,6 +94,8 @@ pub struct NewReleaseMachine {
     pub assignment: Option<(HeadId, Option<AssignmentRevisionId>)>,
     pub machine_type: MachineType,
     pub platform: Platform,
+    /// Over all that it was compiled from.
+    pub inputs: Digest,
     pub configuration_digest: ConfigDigest,
     pub ciphertext: Ciphertext,
     pub key: TransitKey,
@@ -108,6 +112,40 @@ pub struct NewReleaseMachine {
     pub provenance: Vec<ProvenanceRow>,
     pub effective: Vec<(Version, Dependency)>,
     pub reproduction: Vec<ReproductionRow>,
+}
+
+/// A machine that has in a release what it has in an earlier one, but for what is named here.
+#[derive(Clone, Debug)]
+pub struct ReusedMachine {
+    pub machine: MachineId,
+    /// `Fault` where that release does not cover it.
+    pub from: ReleaseId,
+    pub assignment: Option<(HeadId, Option<AssignmentRevisionId>)>,
+    pub observation: ObservationId,
+    pub observed: bool,
+}
+
+/// What a machine of a release was compiled from and to, without the texts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CompiledRow {
+    pub machine: MachineId,
+    pub inputs: Digest,
+    pub machine_type: MachineType,
+    pub configuration_digest: ConfigDigest,
+    pub key: TransitKey,
+    pub renderer: RendererRecord,
+}
+
+/// A machine as its release lists it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CoveredRow {
+    pub release: ReleaseId,
+    pub machine: MachineId,
+    pub platform: Platform,
+    /// None in a release of a version that recorded one for all machines.
+    pub renderer: Option<RendererRecord>,
+    pub observation: ObservationId,
+    pub observed: bool,
 }
 
 /// A machine that a release does not cover: no renderer was for the minor that it runs.
@@ -131,6 +169,7 @@ pub struct NewRelease {
     pub epoch: EpochId,
     pub sources: Vec<ReleaseSourceRow>,
     pub machines: Vec<NewReleaseMachine>,
+    pub reused: Vec<ReusedMachine>,
     pub left_out: Vec<LeftOut>,
 }
 
@@ -187,6 +226,11 @@ impl Seed {
 }
 
 impl NewRelease {
+    pub fn covered(&self) -> impl Iterator<Item = MachineId> {
+        let compiled = self.machines.iter().map(|it| it.machine);
+        compiled.chain(self.reused.iter().map(|it| it.machine))
+    }
+
     pub fn row(&self, at: DbTime) -> ReleaseRow {
         ReleaseRow {
             id: self.id,
@@ -222,6 +266,17 @@ impl NewReleaseMachine {
         }
     }
 
+    pub fn compiled(&self) -> CompiledRow {
+        CompiledRow {
+            machine: self.machine,
+            inputs: self.inputs,
+            machine_type: self.machine_type,
+            configuration_digest: self.configuration_digest,
+            key: self.key.clone(),
+            renderer: self.renderer.clone(),
+        }
+    }
+
     /// The version of the key that its artifact is encrypted under.
     pub fn encryption(&self) -> Dependency {
         Dependency {
@@ -235,12 +290,23 @@ impl NewReleaseMachine {
 /// The releases of one cluster, or all.
 pub struct ReleasesOf(pub Option<ClusterId>);
 
-/// A release's sources, by kind and subject.
-pub struct SourcesOf(pub ReleaseId);
+/// The sources of some releases, by release, kind and subject.
+pub struct SourcesOf(pub BTreeSet<ReleaseId>);
 
-pub struct MachinesOf(pub ReleaseId);
+/// A release's fragments and profiles, in no order, without the assignment of each of its machines.
+pub struct NamedSourcesOf(pub ReleaseId);
 
-pub struct LeftOutOf(pub ReleaseId);
+/// By release and machine.
+pub struct MachinesOf(pub BTreeSet<ReleaseId>);
+
+/// A release's machines whose inputs are recorded, and whose ciphertext is as it was written.
+pub struct CompiledIn(pub ReleaseId);
+
+/// The completed observations of each machine with a higher basis, by machine and basis.
+pub struct ObservedAfterEach(pub BTreeMap<MachineId, TimelineRevision>);
+
+/// By release and machine.
+pub struct LeftOutOf(pub BTreeSet<ReleaseId>);
 
 /// In the order in which it was written.
 pub struct ProvenanceOf(pub ReleaseId, pub MachineId);

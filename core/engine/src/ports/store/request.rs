@@ -9,7 +9,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, OperationId, PrincipalId, RequestId};
 use bronzeward_words::{CallerKind, Role};
 
-use crate::ports::store::{Reply, StoreError};
+use crate::ports::store::{Reply, Snapshot, StoreError};
 
 /// A committed request's stored answer. `body` is the JSON text that was sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,6 +78,22 @@ impl ActRow {
             epoch: entry.epoch,
             at,
         }
+    }
+}
+
+/// The installation's state and the database's time, as they were read with a credential's owner.
+#[derive(Clone, Copy, Debug)]
+pub struct Moment {
+    pub installation: Installation,
+    pub now: DbTime,
+}
+
+impl Moment {
+    pub(super) async fn closing(mut snapshot: impl Snapshot) -> Result<Self, StoreError> {
+        let now = snapshot.clock().await?;
+        let installation = snapshot.installation().await?;
+        snapshot.close().await;
+        Ok(Self { installation, now })
     }
 }
 

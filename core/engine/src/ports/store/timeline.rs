@@ -1,5 +1,7 @@
 //! Timeline entries of machines, and events of publish and ingest operations.
 
+use std::collections::BTreeMap;
+
 use bronzeward_core::fence::Owner;
 use bronzeward_core::principal::{By, Controller, Signed};
 use bronzeward_core::problem::Member;
@@ -9,7 +11,7 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::EventKind;
 use bronzeward_words::id::{ActId, EpochId, MachineId, OperationId, PlanId};
 
-use crate::ports::store::{Page, Reply};
+use crate::ports::store::{Page, Reply, StoreError};
 
 /// An entry to be appended. At least one of `actor` and `controller` is given.
 #[derive(Clone, Debug)]
@@ -117,14 +119,25 @@ pub trait TimelineReads {
     ) -> impl Reply<TimelinePage>;
 }
 
-pub trait TimelineWrites {
-    /// Appends at the machine's next revision. The machine row is held FOR UPDATE, so revision
-    /// order is commit order.
+pub trait TimelineWrites: Send {
+    /// Appends each at its machine's next revision. The machine rows are held FOR UPDATE, so
+    /// revision order is commit order.
+    fn append_entries(
+        &mut self,
+        entries: &BTreeMap<MachineId, NewEntry>,
+    ) -> impl Reply<BTreeMap<MachineId, TimelineRevision>>;
+
     fn append_entry(
         &mut self,
         machine: MachineId,
         entry: &NewEntry,
-    ) -> impl Reply<TimelineRevision>;
+    ) -> impl Reply<TimelineRevision> {
+        async move {
+            let entries = BTreeMap::from([(machine, entry.clone())]);
+            let mut revisions = self.append_entries(&entries).await?;
+            revisions.remove(&machine).ok_or(StoreError::Fault)
+        }
+    }
 
     /// Appends at the operation's next event number. The operation row is held FOR UPDATE
     /// or was inserted by this transaction.

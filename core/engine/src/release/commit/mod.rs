@@ -205,10 +205,8 @@ impl<W: World> Commit<'_, W> {
                 return Err(refusal::stale(&[stale]).into());
             }
         }
-        for head in &self.snapshot.introduced {
-            rows.insert_with(head, &at).await?;
-        }
-        let covered: BTreeSet<MachineId> = release.machines.iter().map(|it| it.machine).collect();
+        rows.insert_with(&self.snapshot.introduced, &at).await?;
+        let covered: BTreeSet<MachineId> = release.covered().collect();
         rows.set(covered, Desired(release.id)).await?;
         let draft = Guard::new().and(Condition::StateIn(vec!["open"])).when(
             &rules,

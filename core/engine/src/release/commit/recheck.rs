@@ -1,17 +1,17 @@
 //! What a publication compares under its locks before it writes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use bronzeward_core::node_observation::{PublicationContext, publication_evidence};
+use bronzeward_core::node_observation::{Observation, PublicationContext, publication_evidence};
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::release::{HeadCheck, MachineCheck, RecheckRefusal, commit_checks, recheck};
-use bronzeward_core::revision::Revision;
+use bronzeward_core::revision::{Revision, TimelineRevision};
 use bronzeward_words::id::{HeadId, ImportBaseRevisionId, MachineId, OperationId};
 use bronzeward_words::rules::{Rule, Rules};
 
 use super::{Commit, Refused, Under};
-use crate::ports::store::{LastEndpointChange, LockMode, ObservedAfter, StoreTx};
+use crate::ports::store::{EndpointChangesIn, LockMode, ObservedAfterEach, Seed, StoreTx};
 use crate::release::readings::Reading;
 use crate::release::{identity, refusal};
 use crate::rows::{DraftStateRow, MachineRow};
@@ -66,19 +66,27 @@ impl<W: World> Commit<'_, W> {
         let bases: BTreeMap<MachineId, ImportBaseRevisionId> = bases.into_iter().collect();
         let holders = under.tx.rows().scope_holders(cluster).await?;
         let holders: BTreeMap<MachineId, OperationId> = holders.into_iter().collect();
+        let changes = under.tx.rows().find(&EndpointChangesIn(cluster)).await?;
+        let readdressed: BTreeMap<MachineId, TimelineRevision> = changes.into_iter().collect();
+        let later = self.observed_since(under.tx.rows()).await?;
+        let machines = self.snapshot.machines.iter().enumerate();
+        let positions: BTreeMap<MachineId, usize> = machines
+            .map(|(position, it)| (it.row.id, position))
+            .collect();
+        let left_out = self.snapshot.left_out.iter();
+        let left_out: BTreeSet<MachineId> = left_out.map(|it| it.machine).collect();
         let recovery = under.installation.recovery_mode;
         let epoch = under.installation.epoch;
         let mut checks = Vec::with_capacity(under.machines.len());
         for row in &under.machines {
-            let own = self
-                .snapshot
-                .machines
-                .iter()
-                .position(|it| it.row.id == row.id);
+            let own = positions.get(&row.id).copied();
             let covered = own.and_then(|position| self.snapshot.machines.get(position));
             let from_draft = covered.is_some_and(|it| it.covered.from_draft);
             let evidence_holds = match own.and_then(|position| self.evidence.get(position)) {
-                Some(chosen) => self.evidence_holds(under.tx.rows(), row, chosen).await?,
+                Some(chosen) => {
+                    let later = later.get(&row.id).map_or(&[][..], Vec::as_slice);
+                    self.evidence_holds(row, chosen, later, readdressed.get(&row.id).copied())
+                }
                 None => covered.is_none(),
             };
             checks.push(MachineCheck {
@@ -88,7 +96,7 @@ impl<W: World> Commit<'_, W> {
                     .map(|it| it.covered.import_base),
                 actual: bases.get(&row.id).copied(),
                 covered: covered.is_some(),
-                left_out: self.snapshot.left_out.iter().any(|it| it.machine == row.id),
+                left_out: left_out.contains(&row.id),
                 from_draft,
                 retired: row.scope == ScopeState::Retired,
                 assignment_changed: self.snapshot.assignment_changed.contains(&row.id),
@@ -100,17 +108,27 @@ impl<W: World> Commit<'_, W> {
         Ok(checks)
     }
 
-    async fn evidence_holds<T: StoreTx>(
+    /// The readings of each machine that began after this publication's.
+    async fn observed_since<T: StoreTx>(
         &self,
         rows: &mut T,
+    ) -> Result<BTreeMap<MachineId, Vec<Observation>>, Abort<Refused>> {
+        let own = self.evidence.iter().map(|it| &it.observation.started);
+        let own = ObservedAfterEach(own.map(|it| (it.machine, it.basis)).collect());
+        let mut later: BTreeMap<MachineId, Vec<Observation>> = BTreeMap::new();
+        for seen in rows.find(&own).await? {
+            later.entry(seen.started.machine).or_default().push(seen);
+        }
+        Ok(later)
+    }
+
+    fn evidence_holds(
+        &self,
         row: &MachineRow,
         reading: &Reading,
-    ) -> Result<bool, Abort<Refused>> {
-        let chosen = &reading.observation;
-        let recorded = rows
-            .find(&ObservedAfter(row.id, chosen.started.basis))
-            .await?;
-        let endpoint_changed = rows.read(LastEndpointChange(row.id)).await?;
+        later: &[Observation],
+        endpoint_changed: Option<TimelineRevision>,
+    ) -> bool {
         let fence = &self.owned.fence;
         let by = bronzeward_core::principal::Controller {
             owner: fence.owner.clone(),
@@ -130,7 +148,23 @@ impl<W: World> Commit<'_, W> {
             endpoint_changed,
         };
         let rules = self.worker.db.rules();
-        Ok(publication_evidence(&rules, &context, chosen, &recorded))
+        publication_evidence(&rules, &context, &reading.observation, later)
+    }
+
+    /// The seeds of versions that had no row in the snapshot; no row is ever deleted.
+    fn unknown(&self) -> Vec<Seed> {
+        let known = self.snapshot.statuses.iter();
+        let known: BTreeSet<_> = known
+            .map(|row| (&row.object, row.version, &row.created))
+            .collect();
+        let seeds = self
+            .unit
+            .seeds
+            .iter()
+            .filter(|Seed { dependency: of, .. }| {
+                !known.contains(&(&of.object, of.version, &of.created))
+            });
+        seeds.cloned().collect()
     }
 
     /// Seeds the versions' statuses and looks at them again, a concurrent publication's
@@ -140,7 +174,7 @@ impl<W: World> Commit<'_, W> {
         under: &mut Under<T>,
     ) -> Result<(), Abort<Refused>> {
         let rows = under.tx.rows();
-        rows.insert_with(&self.unit.seeds, &under.at).await?;
+        rows.insert_with(&self.unknown(), &under.at).await?;
         let objects = self.unit.named.iter().map(|named| named.object.clone());
         let rules = self.worker.db.rules();
         let shared = lock_by(&rules, Rule::StatusesShared, LockMode::Share);

@@ -1,5 +1,7 @@
 //! A draft compiled as a publication compiles it, and compared as a plan compares a release.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use bronzeward_core::problem::{Member, Problem};
 use bronzeward_core::release::{BoundDraft, HeadCheck, commit_checks};
 use bronzeward_machineconfig::compose::Review;
@@ -9,9 +11,9 @@ use crate::plan::composition::composed;
 use crate::plan::evidence;
 use crate::plan::sides::{self, Compiled};
 use crate::ports::renderer::Renderer;
-use crate::ports::store::{LeftOut, Read, Snapshot as _, Store, StoreError};
-use crate::release::compile::{self, CompiledMachine, Target};
-use crate::release::readings::last_minor;
+use crate::ports::store::{Find, HeadsNamed, LeftOut, Snapshot as _, Store, StoreError};
+use crate::release::compile::{self, CompiledMachine, Compiling, Target};
+use crate::release::readings::last_minors;
 use crate::release::snapshot::{self, CoveredMachine, Snapshot, fault};
 use crate::release::together::in_order;
 use crate::release::{Stop, Worker, pins, refusal};
@@ -25,11 +27,17 @@ pub(super) async fn of_draft<W: World>(
     unmoved(worker, &snapshot).await?;
     let targets = targets(worker, &mut snapshot).await?;
     let pinned = pins::read(worker, &snapshot).await?;
-    let compiled = compile::machines(worker, &snapshot, &targets, &pinned).await?;
+    let covered: Vec<_> = snapshot.machines.iter().zip(targets).collect();
+    let compiling = Compiling::new(worker, &snapshot, &pinned);
+    let compiled = compiling.machines(&covered).await?;
+    let versions = covered.iter().zip(&compiled);
+    let versions = versions
+        .map(|((machine, _), one)| (machine.row.id, one.renderer.kubernetes_version.clone()));
+    compile::skew(&versions.collect::<Vec<_>>())?;
     drop(pinned);
     let of = snapshot.machines.iter().zip(compiled);
     let work = of.map(|(machine, compiled)| of_machine(worker, &snapshot, machine, compiled));
-    let machines = in_order(work.collect()).await?;
+    let machines = in_order(4, work.collect()).await?;
     let left_out = snapshot.left_out.iter().map(|one| {
         Member::object([
             ("machine", Member::text(one.machine)),
@@ -44,22 +52,39 @@ pub(super) async fn of_draft<W: World>(
 
 /// A draft that another one has overtaken would show that one's changes as taken back.
 async fn unmoved<W: World>(worker: &Worker<W>, snapshot: &Snapshot) -> Result<(), Stop> {
-    let mut rows = worker.db.store().snapshot().await?;
-    let heads = async {
-        let mut heads = Vec::new();
-        for (head, change) in &snapshot.changed {
-            heads.push(HeadCheck {
-                head: *head,
-                expected: change.base,
-                actual: rows.read(*head).await?.map(|row| row.etag.revision),
-                changed: true,
-            });
+    let mut named: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for source in &snapshot.sources {
+        if snapshot.changed.contains_key(&source.head) {
+            named
+                .entry(source.kind)
+                .or_default()
+                .insert(source.subject.clone());
         }
-        Ok::<_, StoreError>(heads)
+    }
+    let mut rows = worker.db.store().snapshot().await?;
+    let actual = async {
+        let mut actual = BTreeMap::new();
+        for (kind, subjects) in named {
+            for head in rows
+                .find(&HeadsNamed(snapshot.cluster.id, kind, subjects))
+                .await?
+            {
+                actual.insert(head.id, head.etag.revision);
+            }
+        }
+        Ok::<_, StoreError>(actual)
     }
     .await;
     rows.close().await;
-    commit_checks(&worker.db.rules(), &heads?, &[]).map_err(|moved| refusal::commit(&moved).into())
+    let actual = actual?;
+    let heads = snapshot.changed.iter().map(|(head, change)| HeadCheck {
+        head: *head,
+        expected: change.base,
+        actual: actual.get(head).copied(),
+        changed: true,
+    });
+    let heads: Vec<_> = heads.collect();
+    commit_checks(&worker.db.rules(), &heads, &[]).map_err(|moved| refusal::commit(&moved).into())
 }
 
 /// By what each node last showed. The snapshot loses the machines that are left out.
@@ -67,10 +92,12 @@ async fn targets<W: World>(
     worker: &Worker<W>,
     snapshot: &mut Snapshot,
 ) -> Result<Vec<Target>, Stop> {
+    let machines = snapshot.machines.iter().map(|it| it.row.id).collect();
+    let minors = last_minors(worker, machines).await?;
     let mut targets = Vec::new();
     for covered in std::mem::take(&mut snapshot.machines) {
         let machine = covered.row.id;
-        let target = Target::of(last_minor(worker, machine).await?, snapshot.contract);
+        let target = Target::of(minors.get(&machine).copied(), snapshot.contract);
         let minor = target.minor;
         if worker.renderer.of(minor).is_some() {
             snapshot.machines.push(covered);

@@ -3,7 +3,9 @@
 //! Coverage, pins, selections and the order of fragments are core's decisions; what they are made
 //! on is read here.
 
+mod heads;
 mod names;
+mod texts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,8 +31,7 @@ use bronzeward_words::talos::Contract;
 use super::{Stop, refusal};
 use crate::ports::store::{
     ClusterRow, EntriesOf, EntryKind, EntryOfDraft, Find, LeftOut, List, MachineFilter, NewHead,
-    Page, Read, ReferenceFilter, ReleaseReads, ReleaseSourceRow, Snapshot as _, Store, StoreError,
-    VersionsOf,
+    Page, Read, ReleaseReads, ReleaseSourceRow, Snapshot as _, Store, StoreError, VersionsOf,
 };
 use crate::rows::{DraftStateRow, MachineRow};
 use crate::world::{Db, RawSnapshot, World};
@@ -130,8 +131,7 @@ async fn read<W: World>(
     }
     let rows = machines_of::<W>(reads, &cluster).await?;
     let mut sources = Sources::read(reads, &cluster, &entries, &rows).await?;
-    let (candidates, assignment_changed) =
-        candidates::<W>(reads, &entries, &rows, &sources).await?;
+    let (candidates, assignment_changed) = candidates::<W>(reads, &rows, &sources).await?;
     let covered =
         coverage(&rules, &candidates).map_err(|refused| refusal::coverage(cluster.id, &refused))?;
     sources.keep_named(&covered);
@@ -214,35 +214,15 @@ async fn finish<W: World>(
     let (changed, introduced) = sources.moved(db, cluster.id)?;
     let named: BTreeSet<HeadId> = changed.keys().copied().collect();
     let mut unchanged = BTreeMap::new();
+    let revisions = sources.head_revisions();
     for head in unchanged_heads(&used, &named) {
-        unchanged.insert(head, sources.head(head)?.etag.revision);
+        unchanged.insert(head, *revisions.get(&head).ok_or_else(fault)?);
     }
     let release_sources = sources.release_sources(&changed, &unchanged, &introduced)?;
     let machines = with_introduced(machines, &introduced);
-    let mut texts = BTreeMap::new();
-    let mut generations = BTreeMap::new();
-    for machine in &machines {
-        for position in 0..=machine.fragments.len() {
-            let Some(source) = machine.source(position) else {
-                continue;
-            };
-            if texts.contains_key(&source) {
-                continue;
-            }
-            texts.insert(source, text::<W>(reads, source, &sources).await?);
-            for row in reads.find(&ReferenceFilter::Of(source)).await? {
-                let version = Version {
-                    name: row.name,
-                    version: row.declaration.version,
-                };
-                let path = row.kept.generation;
-                // One name at one version is one generation of the cluster.
-                if *generations.entry(version).or_insert(path) != path {
-                    return Err(fault());
-                }
-            }
-        }
-    }
+    let texts = texts::of_machines(reads, &machines, &sources).await?;
+    let pinning = texts.keys().copied().collect();
+    let generations = texts::generations(reads, pinning).await?;
     let objects = generations.values().map(ToString::to_string).collect();
     let statuses = reads.find(&VersionsOf(objects)).await?;
     Ok(Snapshot {
@@ -267,40 +247,16 @@ fn with_introduced(
     mut machines: Vec<CoveredMachine>,
     introduced: &[NewHead],
 ) -> Vec<CoveredMachine> {
-    for machine in machines
-        .iter_mut()
-        .filter(|it| it.assignment_head.is_none())
-    {
-        let subject = machine.row.id.to_string();
-        let own = introduced
-            .iter()
-            .find(|head| head.kind == HeadKind::Assignment && head.subject == subject);
-        machine.assignment_head = own.map(|head| head.id);
+    let heads: BTreeMap<&str, HeadId> = introduced
+        .iter()
+        .filter(|head| head.kind == HeadKind::Assignment)
+        .map(|head| (head.subject.as_str(), head.id))
+        .collect();
+    for machine in &mut machines {
+        let own = heads.get(machine.row.id.as_str()).copied();
+        machine.assignment_head = machine.assignment_head.or(own);
     }
     machines
-}
-
-async fn text<W: World>(
-    reads: &mut RawSnapshot<W>,
-    source: RevisionId,
-    sources: &Sources,
-) -> Result<Text, Stop> {
-    let (document, declarations) = match source {
-        RevisionId::ImportBase(id) => {
-            let row = reads.read(id).await?.ok_or_else(fault)?;
-            (row.document, row.declarations)
-        }
-        RevisionId::Fragment(id) => {
-            let row = sources.fragment(id)?;
-            (row.document.clone(), row.declarations.clone())
-        }
-        RevisionId::Profile(_) | RevisionId::Assignment(_) => return Err(fault()),
-    };
-    Ok(Text {
-        digest: Digest::of(document.as_bytes()),
-        text: Plaintext::new(document),
-        declarations,
-    })
 }
 
 async fn machines_of<W: World>(
@@ -331,7 +287,6 @@ async fn machines_of<W: World>(
 /// draft changes.
 async fn candidates<W: World>(
     reads: &mut RawSnapshot<W>,
-    entries: &[EntryOfDraft],
     rows: &[MachineRow],
     sources: &Sources,
 ) -> Result<(BTreeMap<MachineId, Candidate>, BTreeSet<MachineId>), Stop> {
@@ -343,11 +298,7 @@ async fn candidates<W: World>(
     let mut changed = BTreeSet::new();
     let mut candidates = BTreeMap::new();
     for row in rows {
-        let subject = row.id.to_string();
-        let entry = |kind: EntryKind| {
-            let mut own = entries.iter();
-            own.find(|entry| entry.kind == kind && entry.subject == subject)
-        };
+        let entry = |kind: EntryKind| sources.entry(kind, row.id.as_str());
         let draft_base = match entry(EntryKind::ImportBase).and_then(|entry| entry.revision) {
             Some(RevisionId::ImportBase(base)) => Some(base),
             _ => None,

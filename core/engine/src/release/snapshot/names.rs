@@ -4,31 +4,31 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::head::{AssignmentContent, Names, PinTarget, Standing};
-use bronzeward_core::revision::Revision;
 use bronzeward_words::id::{
-    AssignmentRevisionId, ClusterId, FragmentRevisionId, HeadId, MachineId, ProfileRevisionId,
+    AssignmentRevisionId, FragmentRevisionId, HeadId, MachineId, ProfileRevisionId,
 };
 use bronzeward_words::name::Name;
 
-use super::{Change, Covered, CoveredMachine, Stop, fault, first};
+use super::{Covered, Stop, fault};
 use crate::ports::store::{
     AssignmentRevisionRow, ClusterRow, EntryKind, EntryOfDraft, FragmentRevisionRow, HeadsNamed,
-    NewHead, ProfileRevisionRow, ReleaseSourceRow, StoreError, StoreReads,
+    ProfileRevisionRow, StoreError, StoreReads,
 };
 use crate::rows::{HeadRow, MachineRow};
-use crate::world::{Db, World};
 use bronzeward_words::HeadKind;
 use bronzeward_words::id::RevisionId;
 
 pub(crate) struct Sources {
-    entries: Vec<EntryOfDraft>,
-    heads: BTreeMap<(HeadKind, String), HeadRow>,
+    pub(super) entries: Vec<EntryOfDraft>,
+    /// Where each stands in `entries`.
+    places: BTreeMap<(EntryKind, String), usize>,
+    pub(super) heads: BTreeMap<(HeadKind, String), HeadRow>,
     fragments: BTreeMap<FragmentRevisionId, FragmentRevisionRow>,
-    profiles: BTreeMap<ProfileRevisionId, ProfileRevisionRow>,
-    assignments: BTreeMap<AssignmentRevisionId, AssignmentRevisionRow>,
+    pub(super) profiles: BTreeMap<ProfileRevisionId, ProfileRevisionRow>,
+    pub(super) assignments: BTreeMap<AssignmentRevisionId, AssignmentRevisionRow>,
 }
 
-const fn kind_of(entry: EntryKind) -> Option<HeadKind> {
+pub(super) const fn kind_of(entry: EntryKind) -> Option<HeadKind> {
     match entry {
         EntryKind::ImportBase => None,
         EntryKind::Fragment => Some(HeadKind::Fragment),
@@ -37,7 +37,7 @@ const fn kind_of(entry: EntryKind) -> Option<HeadKind> {
     }
 }
 
-fn fragment(revision: RevisionId) -> Option<FragmentRevisionId> {
+pub(super) fn fragment(revision: RevisionId) -> Option<FragmentRevisionId> {
     match revision {
         RevisionId::Fragment(id) => Some(id),
         _ => None,
@@ -69,6 +69,9 @@ impl Sources {
     ) -> Result<Self, StoreError> {
         let mut sources = Self {
             entries: entries.to_vec(),
+            places: (entries.iter().zip(0..))
+                .map(|(entry, place)| ((entry.kind, entry.subject.clone()), place))
+                .collect(),
             heads: BTreeMap::new(),
             fragments: BTreeMap::new(),
             profiles: BTreeMap::new(),
@@ -166,16 +169,18 @@ impl Sources {
         own.map(|entry| entry.subject.clone()).collect()
     }
 
+    pub fn entry(&self, kind: EntryKind, subject: &str) -> Option<&EntryOfDraft> {
+        self.entries
+            .get(*self.places.get(&(kind, subject.to_owned()))?)
+    }
+
     fn standing<R: Copy>(
         &self,
         kind: EntryKind,
         subject: &str,
         pick: fn(RevisionId) -> Option<R>,
     ) -> Standing<R> {
-        let entry = self
-            .entries
-            .iter()
-            .find(|entry| entry.kind == kind && entry.subject == subject);
+        let entry = self.entry(kind, subject);
         let head = kind_of(kind).and_then(|kind| self.heads.get(&(kind, subject.to_owned())));
         Standing::of(
             entry.map(|entry| entry.revision.and_then(pick)),
@@ -272,129 +277,5 @@ impl Sources {
             names.pins.insert(row.id, target);
         }
         names
-    }
-
-    pub fn head(&self, id: HeadId) -> Result<&HeadRow, Stop> {
-        self.heads
-            .values()
-            .find(|head| head.id == id)
-            .ok_or_else(fault)
-    }
-
-    fn head_named(&self, kind: HeadKind, subject: &str) -> Option<HeadId> {
-        let head = self.heads.get(&(kind, subject.to_owned()));
-        head.map(|head| head.id)
-    }
-
-    /// The heads the release uses: each covered machine's assignment, the profiles and
-    /// fragments that named assignments select, and the fragments that named profiles pin.
-    pub fn used(&self, machines: &[CoveredMachine]) -> Result<BTreeSet<HeadId>, Stop> {
-        let own = machines
-            .iter()
-            .filter_map(|machine| machine.assignment_head);
-        let mut used: BTreeSet<HeadId> = own.collect();
-        for row in self.assignments.values() {
-            for name in &row.content.profiles {
-                used.extend(self.head_named(HeadKind::Profile, name.as_str()));
-            }
-            for name in row.content.fragments.values().flatten() {
-                used.extend(self.head_named(HeadKind::Fragment, name.as_str()));
-            }
-        }
-        for row in self.profiles.values() {
-            for pin in &row.content.fragments {
-                let name = &self.fragment(*pin)?.name;
-                used.extend(self.head_named(HeadKind::Fragment, name.as_str()));
-            }
-        }
-        Ok(used)
-    }
-
-    /// The heads the draft moves, and those it introduces.
-    pub fn moved<W: World>(
-        &self,
-        db: &Db<W>,
-        cluster: ClusterId,
-    ) -> Result<(BTreeMap<HeadId, Change>, Vec<NewHead>), Stop> {
-        let mut changed = BTreeMap::new();
-        let mut introduced = Vec::new();
-        for entry in &self.entries {
-            let Some(kind) = kind_of(entry.kind) else {
-                continue;
-            };
-            let layer = match entry.revision.and_then(fragment) {
-                Some(id) => Some(self.fragment(id)?.layer),
-                None => None,
-            };
-            match (entry.base, entry.revision) {
-                (Some((head, base)), revision) => {
-                    let change = Change {
-                        base: Revision(base),
-                        revision,
-                        layer,
-                    };
-                    changed.insert(head, change);
-                }
-                (None, Some(revision)) => introduced.push(NewHead {
-                    id: match kind {
-                        HeadKind::Fragment => HeadId::Fragment(db.mint()),
-                        HeadKind::Profile => HeadId::Profile(db.mint()),
-                        HeadKind::Assignment => HeadId::Assignment(db.mint()),
-                    },
-                    cluster,
-                    kind,
-                    subject: entry.subject.clone(),
-                    layer,
-                    revision,
-                    etag: first(db.mint_token()),
-                }),
-                // A name introduced and removed again in the same draft.
-                (None, None) => {}
-            }
-        }
-        Ok((changed, introduced))
-    }
-
-    /// Every head the release used or moved, as it leaves it.
-    pub fn release_sources(
-        &self,
-        changed: &BTreeMap<HeadId, Change>,
-        unchanged: &BTreeMap<HeadId, Revision>,
-        introduced: &[NewHead],
-    ) -> Result<Vec<ReleaseSourceRow>, Stop> {
-        let mut rows = Vec::new();
-        for entry in &self.entries {
-            let (Some(kind), Some((head, _))) = (kind_of(entry.kind), entry.base) else {
-                continue;
-            };
-            let change = changed.get(&head).ok_or_else(fault)?;
-            rows.push(ReleaseSourceRow {
-                head,
-                kind,
-                subject: entry.subject.clone(),
-                revision: change.revision,
-                head_revision: change.base.next(),
-            });
-        }
-        for ((kind, subject), head) in &self.heads {
-            if let Some(revision) = unchanged.get(&head.id) {
-                rows.push(ReleaseSourceRow {
-                    head: head.id,
-                    kind: *kind,
-                    subject: subject.clone(),
-                    revision: head.revision,
-                    head_revision: *revision,
-                });
-            }
-        }
-        rows.extend(introduced.iter().map(|head| ReleaseSourceRow {
-            head: head.id,
-            kind: head.kind,
-            subject: head.subject.clone(),
-            revision: Some(head.revision),
-            head_revision: Revision::FIRST,
-        }));
-        rows.sort_by(|a, b| (a.kind, &a.subject).cmp(&(b.kind, &b.subject)));
-        Ok(rows)
     }
 }

@@ -45,7 +45,7 @@ fn review(position: usize, embedded: Option<EmbeddedFormat>, dropped: &[Rule]) -
         mode: Platform::Metal,
         base: source(vec![base], Declarations::default()),
         fragments: vec![source(documents, declarations)],
-        pins: bench.pins.clone(),
+        pins: bench.pins.clone().into_iter().collect(),
     };
     let output = bench.toy.run(&mut Job::new(Without::rules(dropped), input));
     match output.expect("an output").report.review {

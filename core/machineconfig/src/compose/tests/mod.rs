@@ -1,11 +1,12 @@
 mod output;
+mod questions;
 mod redaction;
 
 use std::collections::BTreeMap;
 
 use super::*;
 use crate::compose::resolve::Pinned;
-use crate::refusal::Origin;
+use crate::refusal::{Origin, Site};
 use crate::renderer::toy::{Toy, leaf, nest, reference};
 use crate::renderer::{Class, Rejected};
 use crate::secret::reference::{Declaration, Name, Version};
@@ -21,7 +22,7 @@ use bronzeward_words::rules::Enforced;
 struct Bench {
     toy: Toy,
     sources: Vec<(Node, Declarations)>,
-    pins: Pins,
+    pins: BTreeMap<Version, Pinned>,
 }
 
 fn cluster() -> ClusterId {
@@ -37,7 +38,7 @@ impl Bench {
         Bench {
             toy: Toy::default(),
             sources: vec![(base, Declarations::default())],
-            pins: Pins::new(),
+            pins: BTreeMap::new(),
         }
     }
 
@@ -88,7 +89,7 @@ impl Bench {
             mode: Platform::Metal,
             base: sources.next().expect("a base"),
             fragments: sources.collect(),
-            pins: self.pins.clone(),
+            pins: self.pins.clone().into_iter().collect(),
         };
         let output = self.toy.run(&mut Job::new(rules, input));
         output.expect("a compilation ends with an output")

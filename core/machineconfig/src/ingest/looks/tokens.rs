@@ -103,19 +103,18 @@ impl Rest {
 }
 
 pub fn any_in(text: &str) -> bool {
-    FORMS.iter().any(|form| form.stands_in(text))
+    let bytes = text.as_bytes();
+    let apart = |at: &usize| *at == 0 || !bytes[at - 1].is_ascii_alphanumeric();
+    let mut starts = (0..bytes.len()).filter(|at| bytes[*at].is_ascii_alphabetic() && apart(at));
+    starts.any(|at| FORMS.iter().any(|form| form.begins_at(&bytes[at..])))
         || words(text).any(|word| web_token(word) || join_token(word))
 }
 
 impl Form {
-    fn stands_in(&self, text: &str) -> bool {
-        text.match_indices(self.begins).any(|(at, begins)| {
-            let before = at.checked_sub(1).map(|at| text.as_bytes()[at]);
-            let apart = before.is_none_or(|byte| !byte.is_ascii_alphanumeric());
-            let rest = text.as_bytes()[at + begins.len()..].iter();
-            let long = rest.take_while(|byte| self.rest.has(**byte)).count() >= self.least;
-            apart && long
-        })
+    fn begins_at(&self, text: &[u8]) -> bool {
+        let rest = text.strip_prefix(self.begins.as_bytes());
+        let least = rest.and_then(|rest| rest.get(..self.least));
+        least.is_some_and(|least| least.iter().all(|byte| self.rest.has(*byte)))
     }
 }
 
@@ -126,11 +125,14 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
 
 /// A JSON web token: three parts, the first two JSON objects in base64.
 fn web_token(word: &str) -> bool {
+    if !word.starts_with("eyJ") {
+        return false;
+    }
     let parts: Vec<&str> = word.split('.').collect();
-    let [head, claims, signature] = parts.as_slice() else {
+    let [_, claims, signature] = parts.as_slice() else {
         return false;
     };
-    head.starts_with("eyJ") && claims.starts_with("eyJ") && signature.len() > 10
+    claims.starts_with("eyJ") && signature.len() > 10
 }
 
 /// `abcdef.0123456789abcdef`: how a node joins a cluster of Talos or of kubeadm.

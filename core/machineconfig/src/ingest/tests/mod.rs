@@ -3,6 +3,7 @@ mod refusals;
 use std::collections::BTreeMap;
 
 use super::*;
+use crate::renderer::Answer;
 use crate::renderer::toy::{Toy, leaf, nest, reference};
 use crate::secret::Scalar;
 use crate::text::document::walk::tests::{alias, anchored, map, text};

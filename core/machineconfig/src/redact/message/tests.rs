@@ -49,7 +49,12 @@ fn bench(values: &[(&str, Value)]) -> Bench {
         embedded: Vec::new(),
         positions: vec![0],
     };
-    let resolution = resolve(Enforced, cluster, &[(&parsed, &declarations)], &pins);
+    let resolution = resolve(
+        Enforced,
+        cluster,
+        &[(&parsed, &declarations)],
+        &pins.into_iter().collect(),
+    );
     let resolution = resolution.unwrap_or_else(|failed| panic!("{}", failed.rule));
     let forms = Forms::of(resolution.values());
     Bench { resolution, forms }

@@ -65,6 +65,7 @@ fn a_release_that_covers_no_machine_is_refused_at_its_commit() {
         epoch: id(1),
         sources: Vec::new(),
         machines: Vec::new(),
+        reused: Vec::new(),
         left_out: Vec::new(),
     };
     let inserted = run.all(async move |mut tx: Session| {

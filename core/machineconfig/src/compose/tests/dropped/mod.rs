@@ -97,9 +97,9 @@ fn without_agreeing_passes_a_message_is_compared_with_itself_and_quotes_a_value(
         .holds("prism/port", string("wren-no-port"));
     // The trace pass composes what the real one does not.
     bench.toy.tamper = Some(Box::new(|request, answer| match request {
-        Request::Compose { base, fragments }
-            if fragments.iter().any(|text| text.expose().contains("zq000")) =>
-        {
+        Request::Compose {
+            base, fragments, ..
+        } if fragments.iter().any(|text| text.expose().contains("zq000")) => {
             Answer::Text(base.clone())
         }
         _ => answer,

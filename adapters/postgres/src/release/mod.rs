@@ -1,14 +1,19 @@
 //! Releases. That one is whole is checked by the schema, at the commit.
 
+mod reuse;
+mod write;
+
+use bronzeward_core::node_observation::{Observation, Started};
+use bronzeward_core::principal::Controller;
 use bronzeward_core::release::BoundDraft;
-use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::provider::Ciphertext;
 use bronzeward_engine::ports::store::{
-    Find, InsertWith, LeftOut, LeftOutOf, List, MachinesOf, NewRelease, NewReleaseMachine, Outcome,
-    Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow, ReleaseReads, ReleaseRow,
-    ReleaseSourceRow, ReleasesOf, SourcesOf,
+    CoveredRow, Find, LeftOut, LeftOutOf, List, MachinesOf, NamedSourcesOf, ObservedAfterEach,
+    Outcome, Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow, ReleaseReads,
+    ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
 };
 use bronzeward_machineconfig::secret::reference::{Name, Version};
+use bronzeward_words::HeadKind;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, FragmentRevisionId, HeadId, ImportBaseRevisionId, MachineId,
@@ -16,18 +21,20 @@ use bronzeward_words::id::{
 };
 use bronzeward_words::talos::MachineType;
 use diesel::prelude::*;
+use diesel::sql_types::{Array, BigInt, Bool, Text};
 
 use crate::convert::Out;
+use crate::node_observation::Completed;
 use crate::page::begin;
 use crate::plan::HOLDING;
 use crate::schema::{
-    machine, machine_state, operation, provenance, release, release_left_out, release_machine,
-    release_source,
+    machine, machine_state, observation, observation_start, operation, provenance, release,
+    release_left_out, release_machine, release_source,
 };
-use crate::store::{Access, PgRows, PgTx};
-use crate::stored::raw::{Decode, Encode};
+use crate::store::{Access, PgRows};
+use crate::stored::raw::{Decode, Encode, raws};
 use crate::stored::spelling::{parts, spelled, texts};
-use crate::stored::{Loaded, Stored, insert, narrow, stored};
+use crate::stored::{Loaded, Stored, loaded, narrow, stored};
 
 texts!(MachineType, Ciphertext);
 
@@ -78,6 +85,14 @@ stored!(ReleaseMachineRow in release_machine {
     observation: observation_id,
     observed,
 } beside (assignment: Option<(HeadId, Option<AssignmentRevisionId>)>));
+loaded!(CoveredRow in release_machine {
+    release: release_id,
+    machine: machine_id,
+    platform,
+    renderer: (contract, machinery_version, machinery_checksum, kubernetes_version),
+    observation: observation_id,
+    observed,
+});
 stored!(ProvenanceRow in provenance {
     version: (reference, version),
     encoding,
@@ -96,31 +111,6 @@ stored!(ReleaseSourceRow in release_source {
     head_revision,
 });
 stored!(LeftOut in release_left_out { machine: machine_id, minor });
-
-impl<M: Access> PgRows<M> {
-    /// A release's machines, or one of them.
-    async fn covered(
-        &mut self,
-        of: ReleaseId,
-        only: Option<MachineId>,
-    ) -> Out<Vec<ReleaseMachineRow>> {
-        use release_machine::dsl;
-        let assignment = (dsl::assignment_head_id, dsl::assignment_revision_id);
-        let mut query = dsl::release_machine
-            .filter(dsl::release_id.eq(of.raw()))
-            .order(dsl::machine_id)
-            .select((ReleaseMachineRow::COLUMNS, assignment))
-            .into_boxed();
-        narrow!(query, release_machine { machine_id: only });
-        type Assignment = (Option<String>, Option<String>);
-        let rows: Vec<(Loaded<ReleaseMachineRow>, Assignment)> = self.load(query).await?;
-        let rows = rows.into_iter().map(|(row, (head, revision))| {
-            let assignment = Decode::decode(head.map(|head| (head, revision)))?;
-            ReleaseMachineRow::decode((row, assignment))
-        });
-        rows.collect()
-    }
-}
 
 impl<M: Access> Read<BoundDraft, ReleaseRow> for PgRows<M> {
     async fn read(&mut self, bound: BoundDraft) -> Out<Option<ReleaseRow>> {
@@ -142,32 +132,80 @@ impl<M: Access> List<ReleasesOf, ReleaseId, ReleaseRow> for PgRows<M> {
 
 impl<M: Access> Read<(ReleaseId, MachineId), ReleaseMachineRow> for PgRows<M> {
     async fn read(&mut self, of: (ReleaseId, MachineId)) -> Out<Option<ReleaseMachineRow>> {
-        Ok(self.covered(of.0, Some(of.1)).await?.pop())
+        use release_machine::dsl;
+        let assignment = (dsl::assignment_head_id, dsl::assignment_revision_id);
+        let row = dsl::release_machine.find(of.raw());
+        let query = row.select((ReleaseMachineRow::COLUMNS, assignment));
+        type Assignment = (Option<String>, Option<String>);
+        let found: Option<(Loaded<ReleaseMachineRow>, Assignment)> = self.optional(query).await?;
+        let found = found.map(|(row, (head, revision))| {
+            let assignment = Decode::decode(head.map(|head| (head, revision)))?;
+            ReleaseMachineRow::decode((row, assignment))
+        });
+        found.transpose()
     }
 }
 
-impl<M: Access> Find<MachinesOf, ReleaseMachineRow> for PgRows<M> {
-    async fn find(&mut self, of: &MachinesOf) -> Out<Vec<ReleaseMachineRow>> {
-        self.covered(of.0, None).await
+impl<M: Access> Find<MachinesOf, CoveredRow> for PgRows<M> {
+    async fn find(&mut self, of: &MachinesOf) -> Out<Vec<CoveredRow>> {
+        let own = release_machine::table
+            .filter(release_machine::release_id.eq_any(raws(&of.0)))
+            .order((release_machine::release_id, release_machine::machine_id));
+        self.rows(own.select(CoveredRow::COLUMNS)).await
     }
 }
 
-impl<M: Access> Find<SourcesOf, ReleaseSourceRow> for PgRows<M> {
-    async fn find(&mut self, of: &SourcesOf) -> Out<Vec<ReleaseSourceRow>> {
-        let own = release_source::table.filter(release_source::release_id.eq(of.0.raw()));
-        let mut rows: Vec<ReleaseSourceRow> =
-            self.rows(own.select(ReleaseSourceRow::COLUMNS)).await?;
-        rows.sort_by(|a, b| (a.kind, &a.subject).cmp(&(b.kind, &b.subject)));
+impl<M: Access> Find<ObservedAfterEach, Observation> for PgRows<M> {
+    async fn find(&mut self, ObservedAfterEach(each): &ObservedAfterEach) -> Out<Vec<Observation>> {
+        // One probe of an index for each machine, however long their timelines are.
+        let later = diesel::dsl::sql::<Bool>(
+            "observation_start.id = ANY (ARRAY (SELECT later.id::text FROM unnest(",
+        )
+        .bind::<Array<Text>, _>(raws(each.keys()))
+        .sql(", ")
+        .bind::<Array<BigInt>, _>(raws(each.values()))
+        .sql(
+            ") own (machine, basis), LATERAL (SELECT s.id FROM observation_start s \
+             WHERE s.machine_id = own.machine AND s.basis > own.basis OFFSET 0) later))",
+        );
+        let query = observation_start::table
+            .inner_join(observation::table.on(observation::id.eq(observation_start::id)))
+            .select((Started::COLUMNS, Controller::COLUMNS, Completed::COLUMNS))
+            .into_boxed()
+            .filter(later);
+        let mut rows: Vec<Observation> = self.rows(query).await?;
+        rows.sort_by_key(|seen| (seen.started.machine, seen.started.basis));
         Ok(rows)
     }
 }
 
-impl<M: Access> Find<LeftOutOf, LeftOut> for PgRows<M> {
-    async fn find(&mut self, of: &LeftOutOf) -> Out<Vec<LeftOut>> {
+impl<M: Access> Find<SourcesOf, (ReleaseId, ReleaseSourceRow)> for PgRows<M> {
+    async fn find(&mut self, of: &SourcesOf) -> Out<Vec<(ReleaseId, ReleaseSourceRow)>> {
+        let own = release_source::table.filter(release_source::release_id.eq_any(raws(&of.0)));
+        let own = own.select((release_source::release_id, ReleaseSourceRow::COLUMNS));
+        let mut rows: Vec<(ReleaseId, ReleaseSourceRow)> = self.rows(own).await?;
+        rows.sort_by(|(x, a), (y, b)| (x, a.kind, &a.subject).cmp(&(y, b.kind, &b.subject)));
+        Ok(rows)
+    }
+}
+
+impl<M: Access> Find<NamedSourcesOf, ReleaseSourceRow> for PgRows<M> {
+    async fn find(&mut self, of: &NamedSourcesOf) -> Out<Vec<ReleaseSourceRow>> {
+        let kinds = vec![HeadKind::Fragment.raw(), HeadKind::Profile.raw()];
+        let own = release_source::table
+            .filter(release_source::release_id.eq(of.0.raw()))
+            .filter(release_source::kind.eq_any(kinds));
+        self.rows(own.select(ReleaseSourceRow::COLUMNS)).await
+    }
+}
+
+impl<M: Access> Find<LeftOutOf, (ReleaseId, LeftOut)> for PgRows<M> {
+    async fn find(&mut self, of: &LeftOutOf) -> Out<Vec<(ReleaseId, LeftOut)>> {
         let own = release_left_out::table
-            .filter(release_left_out::release_id.eq(of.0.raw()))
-            .order(release_left_out::machine_id);
-        self.rows(own.select(LeftOut::COLUMNS)).await
+            .filter(release_left_out::release_id.eq_any(raws(&of.0)))
+            .order((release_left_out::release_id, release_left_out::machine_id));
+        self.rows(own.select((release_left_out::release_id, LeftOut::COLUMNS)))
+            .await
     }
 }
 
@@ -215,69 +253,5 @@ impl<M: Access> ReleaseReads for PgRows<M> {
             .order(dsl::id)
             .select((dsl::machine_id.assume_not_null(), dsl::id));
         self.rows(query).await
-    }
-}
-
-impl InsertWith<NewRelease, DbTime> for PgTx {
-    async fn insert_with(&mut self, new: &NewRelease, at: &DbTime) -> Out<()> {
-        insert!(self, release { [ReleaseRow]: new.row(*at), epoch: new.epoch })?;
-        for machine in &new.machines {
-            self.insert_machine_of(new.id, machine).await?;
-        }
-        for source in &new.sources {
-            insert!(self, release_source { release_id: new.id, [ReleaseSourceRow]: *source })?;
-        }
-        insert!(self, release_left_out for left_out in &new.left_out => {
-            release_id: new.id,
-            [LeftOut]: *left_out,
-        })?;
-        for machine in &new.machines {
-            self.insert_records_of(new.id, machine).await?;
-        }
-        Ok(())
-    }
-}
-
-impl PgTx {
-    async fn insert_machine_of(&mut self, of: ReleaseId, new: &NewReleaseMachine) -> Out<()> {
-        let (head, revision) = new.assignment.unzip();
-        insert!(self, release_machine {
-            [ReleaseMachineRow]: new.row(of),
-            assignment_head_id: head,
-            assignment_revision_id: revision.flatten(),
-            ciphertext_digest: Digest::of(new.ciphertext.as_str().as_bytes()),
-            validation_result: "passed",
-            validated_at: new.validated_at,
-            desired: Some(new.desired.clone()),
-        })?;
-        insert!(self, dependency_encryption {
-            (release_id, machine_id): (of, new.machine),
-            (provider_object, version, created): new.encryption(),
-        })
-    }
-
-    /// Provenance and both dependency records of a machine.
-    async fn insert_records_of(&mut self, of: ReleaseId, new: &NewReleaseMachine) -> Out<()> {
-        insert!(self, provenance for (ordinal, row) in (0_i32..).zip(&new.provenance) => {
-            (release_id, machine_id): (of, new.machine),
-            ordinal: ordinal,
-            [ProvenanceRow]: *row,
-        })?;
-        insert!(self, dependency_reproduction for row in &new.reproduction => {
-            (release_id, machine_id): (of, new.machine),
-            source_revision_id: row.source,
-            occurrence: row.occurrence,
-            source_digest: row.source_digest,
-            source_path: row.path,
-            (reference, version): row.version,
-            provider_object: row.dependency.object,
-            created: row.dependency.created,
-        })?;
-        insert!(self, dependency_effective for (version, dependency) in &new.effective => {
-            (release_id, machine_id): (of, new.machine),
-            (reference, version): version,
-            provider_object: dependency.object,
-            created: dependency.created,
-        })
     }
 }

@@ -1,126 +1,67 @@
-//! The release as one unit: what a publication's commit inserts, made before it begins.
-//!
-//! It holds sanitized or encrypted values only; making it is where the plaintext configurations
-//! end.
+//! A compiled machine as a release keeps it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use bronzeward_core::release::{Named, RendererRecord};
-use bronzeward_machineconfig::compose::Review;
-use bronzeward_machineconfig::compose::{Fate, Record, Report};
+use bronzeward_core::release::TransitKey;
+use bronzeward_machineconfig::compose::{Fate, Record, Report, Review};
 use bronzeward_machineconfig::refusal::Origin;
 use bronzeward_machineconfig::secret::reference::Version;
 use bronzeward_observed::desired;
 use bronzeward_words::ReferenceKind;
-use bronzeward_words::canonical::{Digest, release_content_digest};
-use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::FragmentRevisionId;
+use bronzeward_words::canonical::Digest;
+use bronzeward_words::id::{FragmentRevisionId, RevisionId};
 
-use super::compile::CompiledMachine;
-use super::job::Owned;
-use super::pins::Pinnings;
-use super::readings::Reading;
-use super::seal::Sealed;
-use super::snapshot::{CoveredMachine, Snapshot, assignment_of, fault};
-use super::{Stop, Worker};
-use crate::ports::store::{
-    Dependency, NewRelease, NewReleaseMachine, Outcome, ProvenanceRow, ReproductionRow, Seed,
-};
-use crate::world::World;
-use bronzeward_words::id::RevisionId;
+use crate::ports::provider::Ciphertext;
+use crate::ports::store::{Dependency, NewReleaseMachine, Outcome, ProvenanceRow, ReproductionRow};
+use crate::release::Stop;
+use crate::release::compile::CompiledMachine;
+use crate::release::pins::Pinnings;
+use crate::release::reuse::Subject;
+use crate::release::snapshot::{CoveredMachine, Snapshot, assignment_of, fault};
 
 /// What stands in the place of a configuration that could not be redacted.
 const WITHHELD: &str = "<withheld: the configuration could not be shown without a value>";
 
-/// A release ready to be committed, and what its versions are looked at again by.
-pub(crate) struct Unit {
-    pub release: NewRelease,
-    pub seeds: Vec<Seed>,
-    pub named: Vec<Named>,
-}
-
-/// Puts the unit together. The compiled configurations are dropped, and wiped, here.
-pub(crate) fn unit<W: World>(
-    worker: &Worker<W>,
-    owned: &Owned,
+/// The compiled configuration is dropped, and wiped, here.
+pub(super) fn machine(
     snapshot: &Snapshot,
-    evidence: &[Reading],
-    pinned: Pinnings,
-    compiled: Vec<CompiledMachine>,
-    sealed: Sealed,
-) -> Result<Unit, Stop> {
-    let renderers = compiled.iter().map(|one| &one.renderer);
-    let renderer = RendererRecord::newest(renderers).cloned();
-    let renderer = renderer.ok_or_else(fault)?;
-    let whole = snapshot.machines.len();
-    let matched = [compiled.len(), evidence.len(), sealed.artifacts.len()];
-    if matched.iter().any(|count| *count != whole) {
-        return Err(fault());
-    }
-    let mut machines = Vec::with_capacity(whole);
-    let parts = snapshot.machines.iter().zip(compiled).zip(evidence);
-    for (((machine, compiled), observed), (ciphertext, key)) in parts.zip(sealed.artifacts) {
-        let records = Records {
-            snapshot,
-            machine,
-            dependencies: &pinned.dependencies,
-        };
-        machines.push(NewReleaseMachine {
-            machine: machine.row.id,
-            import_base: machine.covered.import_base,
-            assignment: assignment_of(machine),
-            machine_type: compiled.machine_type,
-            platform: machine.row.platform,
-            configuration_digest: compiled.digest,
-            ciphertext,
-            key,
-            review: review(&compiled.report)?,
-            desired: desired::kept(
-                &compiled.report.values,
-                compiled.machine_type,
-                &compiled.renderer.kubernetes_version,
-            ),
-            validated_at: compiled.validated_at,
-            renderer: compiled.renderer.clone(),
-            observation: observed.observation.started.id,
-            observed: observed.observed,
-            provenance: records.provenance(&compiled)?,
-            effective: records.effective(&compiled.report)?,
-            reproduction: records.reproduction(&compiled.report)?,
-        });
-    }
-    let digest = content_digest(snapshot, &renderer, &machines)?;
-    let mut seeds = pinned.seeds;
-    seeds.extend(sealed.seeds);
-    let named = seeds.iter().map(named).collect();
-    let release = NewRelease {
-        id: worker.db.mint(),
-        cluster: snapshot.cluster.id,
-        bound: owned.bound,
-        operation: owned.operation,
-        digest,
-        renderer,
-        by: owned.by,
-        epoch: owned.fence.epoch,
-        sources: snapshot.sources.clone(),
-        machines,
-        left_out: snapshot.left_out.clone(),
+    pinned: &Pinnings,
+    subject: &Subject<'_>,
+    compiled: CompiledMachine,
+    (ciphertext, key): (Ciphertext, TransitKey),
+) -> Result<NewReleaseMachine, Stop> {
+    let machine = subject.machine;
+    let records = Records {
+        snapshot,
+        machine,
+        dependencies: &pinned.dependencies,
     };
-    Ok(Unit {
-        release,
-        seeds,
-        named,
+    let mut desired = desired::kept(
+        &compiled.report.values,
+        compiled.machine_type,
+        &compiled.renderer.kubernetes_version,
+    );
+    desired.shrink_to_fit();
+    Ok(NewReleaseMachine {
+        machine: machine.row.id,
+        import_base: machine.covered.import_base,
+        assignment: assignment_of(machine),
+        machine_type: compiled.machine_type,
+        platform: machine.row.platform,
+        inputs: subject.inputs,
+        configuration_digest: compiled.digest,
+        ciphertext,
+        key,
+        review: review(&compiled.report)?,
+        desired,
+        validated_at: compiled.validated_at,
+        observation: subject.reading.observation.started.id,
+        observed: subject.reading.observed,
+        provenance: records.provenance(&compiled)?,
+        effective: records.effective(&compiled.report)?,
+        reproduction: records.reproduction(&compiled.report)?,
+        renderer: compiled.renderer,
     })
-}
-
-fn named(seed: &Seed) -> Named {
-    Named {
-        object: seed.dependency.object.clone(),
-        version: seed.dependency.version,
-        created: seed.dependency.created.clone(),
-        kv: seed.kv,
-        classified_from: seed.classified_from,
-    }
 }
 
 fn review(report: &Report) -> Result<Result<String, &'static str>, Stop> {
@@ -129,56 +70,6 @@ fn review(report: &Report) -> Result<Result<String, &'static str>, Stop> {
         Review::Withheld => Ok(Err(WITHHELD)),
         Review::NotComposed => Err(fault()),
     }
-}
-
-/// Over the release's metadata and each machine's configuration digest: what makes two
-/// commits of one draft revision the same release. Identifiers that a pass mints, evidence
-/// and ciphertexts are not in it.
-fn content_digest(
-    snapshot: &Snapshot,
-    renderer: &RendererRecord,
-    machines: &[NewReleaseMachine],
-) -> Result<Digest, Stop> {
-    let sources = snapshot.sources.iter().map(|source| {
-        serde_json::json!({
-            "kind": source.kind.as_str(),
-            "subject": source.subject,
-            "revision": source.revision.map(|revision| revision.to_string()),
-            "headRevision": source.head_revision.0,
-        })
-    });
-    let covered = machines.iter().map(|machine| {
-        let revision = machine.assignment.and_then(|(_, revision)| revision);
-        let mut about = serde_json::json!({
-            "importBase": machine.import_base.to_string(),
-            "assignment": revision.map(|revision| revision.to_string()),
-            "mode": machine.platform.as_str(),
-            "type": machine.machine_type.as_str(),
-        });
-        // Where it is the release's, the digest is that of versions which had one for all.
-        if machine.renderer != *renderer {
-            about["renderer"] = built_by(&machine.renderer);
-        }
-        (machine.machine.to_string(), about)
-    });
-    let mut metadata = built_by(renderer);
-    metadata["cluster"] = snapshot.cluster.id.to_string().into();
-    metadata["sources"] = sources.collect::<Vec<_>>().into();
-    metadata["machines"] = covered.collect::<serde_json::Map<_, _>>().into();
-    let digests: Vec<(String, ConfigDigest)> = machines
-        .iter()
-        .map(|machine| (machine.machine.to_string(), machine.configuration_digest))
-        .collect();
-    release_content_digest(&metadata, &digests).map_err(|_| fault())
-}
-
-fn built_by(renderer: &RendererRecord) -> serde_json::Value {
-    serde_json::json!({
-        "contract": renderer.contract.to_string(),
-        "machinery": renderer.machinery_version,
-        "checksum": renderer.machinery_checksum,
-        "kubernetes": renderer.kubernetes_version,
-    })
 }
 
 /// Whether each reference has one record or, for a mapping, one for each member. How many members

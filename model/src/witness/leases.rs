@@ -99,7 +99,7 @@ fn a_publication_keeps_its_lease_through_readings_composition_and_commit() {
             |tables| lease(tables, job),
             |tables, _| ended(tables, job),
         )?;
-        kept.held(LEASE, 3, 10);
+        kept.held(LEASE, 3, 8);
         let state = stage.operation(job)?.state;
         assert_eq!(state, "succeeded");
         Ok(())

@@ -26,7 +26,7 @@ use clap_complete::CompleteEnv;
 
 use failure::{Exit, Failure};
 use out::Out;
-pub use reach::REACH;
+pub use reach::reaches;
 pub use tree::command;
 
 pub fn main() -> ExitCode {

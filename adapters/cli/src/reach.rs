@@ -1,145 +1,60 @@
 //! Which routes each command is there for, and so which roles it needs.
 
-use bronzeward_client::api::routes::{self, Access, Endpoint, Route};
+use bronzeward_client::api::routes::{self, Access, Route};
 use clap::Command;
 
+use crate::{commands, convert, folder};
+
+/// A command's words, and its routes.
+pub type Reach = (&'static str, &'static [&'static Route]);
+
+/// Stands beside the commands that it names.
 macro_rules! reach {
     ($($command:literal: $($route:ident),*;)+) => {
-        pub const REACH: &[(&str, &[&Route])] = &[$(($command, &[$(routes::$route::ROUTE),*])),+];
+        pub(crate) const REACH: &[$crate::reach::Reach] = &[$(($command, &[$({
+            use bronzeward_client::api::routes::{self, Endpoint};
+            routes::$route::ROUTE
+        }),*])),+];
     };
 }
+pub(crate) use reach;
 
-reach! {
-    "status": ReadServer, ReadRecovery, ListMachines, ListPlans;
-    "why": ReadMachine, ListPlans, ReadOperation;
-    "edit": PutDraftFragment;
-    "review": ListPlans;
-    "approve": ApprovePlan;
-    "wait": ListOperations, ListOperationEvents;
-    "log": ListActs, ReadPrincipals;
-    "cluster list": ListClusters;
-    "cluster show": ReadCluster;
-    "cluster add": CreateCluster, CreateMachine;
-    "cluster access": ReadCluster;
-    "cluster set": ReplaceTalosCluster, ReplaceTalosEndpoints, RaiseContract;
-    "cluster announce": AnnounceWork;
-    "machine list": ListMachines;
-    "machine show": ReadMachine;
-    "machine add": CreateMachine;
-    "machine move": ReplaceTalosEndpoint;
-    "machine rename": ReplaceMachineName;
-    "machine timeline": ReadTimeline;
-    "machine readings": ListObservations;
-    "machine freeze": FreezeMachine;
-    "machine unfreeze": UnfreezeMachine;
-    "machine decommission": DecommissionMachine;
-    "import start": StartIngestion;
-    "import list": ListIngestions;
-    "import show": ReadIngestion;
-    "import review": ReadIngestionReview;
-    "import secret": MarkIngestion;
-    "import continue": ContinueIngestion;
-    "import take-over": TakeOverIngestion;
-    "import abandon": AbandonIngestion;
-    "fragment list": ListFragments;
-    "fragment show": ReadFragment, ReadFragmentRevision;
-    "fragment history": ListFragmentRevisions;
-    "profile list": ListProfiles;
-    "profile show": ReadProfile, ReadProfileRevision;
-    "profile history": ListProfileRevisions;
-    "assignment list": ListAssignments;
-    "assignment show": ReadAssignment, ReadAssignmentRevision;
-    "assignment history": ListAssignmentRevisions;
-    "assignment add": PutDraftAssignment;
-    "assignment remove": PutDraftAssignment;
-    "draft list": ListDrafts;
-    "draft show": ReadDraft;
-    "draft new": CreateDraft;
-    "draft use": ReadDraft;
-    "draft put fragment": PutDraftFragment;
-    "draft put profile": PutDraftProfile;
-    "draft put assignment": PutDraftAssignment;
-    "draft rm": RemoveDraftFragment, RemoveDraftProfile, RemoveDraftAssignment;
-    "draft renew": RenewPins;
-    "draft discard": DiscardDraft;
-    "draft publish": PublishDraft, CreatePlan;
-    "release list": ListReleases;
-    "release show": ReadRelease;
-    "release config": ReadReleaseReview;
-    "release continue": ContinueRelease;
-    "plan create": CreatePlan;
-    "plan list": ListPlans;
-    "plan show": ReadPlan;
-    "plan cancel": CancelPlan;
-    "approval show": ReadApproval;
-    "approval revoke": RevokeApproval;
-    "operation list": ListOperations;
-    "operation show": ReadOperation, ListOperationEvents;
-    "operation wait": ReadOperation;
-    "operation take-over": TakeOverOperation;
-    "operation settle": AccountAttempt;
-    "operation close": ResolveOperation;
-    "drift accept": StartIngestion;
-    "drift put-back": CreatePlan;
-    "modules put": CreateObservationConfiguration;
-    "modules check": CreateObservationConfiguration;
-    "modules list": ListObservationConfigurations;
-    "modules show": ReadObservationConfiguration;
-    "input post": PostObservationInput;
-    "collection list": ListObservedCollections;
-    "resource list": ListObservedResources;
-    "difference list": ListObservedDifferences;
-    "decision list": ListObservedDecisions;
-    "decision show": ListObservedDecisions;
-    "decision approve": ApproveDecision;
-    "decision reject": RejectDecision;
-    "decision pause": PauseObservations;
-    "decision resume": PauseObservations;
-    "decision verify": TakeVerificationRead;
-    "app list": ListApps;
-    "app show": ReadApp, ReadAppSettings, ListMoves;
-    "app create": CreateApp;
-    "app settings": ChangeAppSettings;
-    "app move": RequestMove, ReadMove;
-    "app cutover": ApproveMove;
-    "app abort": AbortMove;
-    "app clear": ClearApp;
-    "app rescue": RescueApp;
-    "app timeline": ReadAppTimeline;
-    "app delete": DeleteApp;
-    "host list": ListHosts;
-    "host show": ReadHost;
-    "host add": EnrolHost;
-    "host lost": ReadStakes, ReportHostLost;
-    "recovery status": ReadRecovery;
-    "recovery enter": EnterRecovery;
-    "recovery settle": AccountScopes;
-    "recovery check": MarkScope;
-    "recovery release": ReleaseScope;
-    "recovery exit": ExitRecovery;
-    "dependency list": ListDependencies;
-    "dependency show": ReadDependency, ListDependencyReleases;
-    "dependency alerts": ListDependencyAlerts, ListAlertsOfDependency;
-    "identity revoke": RevokeIdentity;
-    "login": ReadIdentity;
-    "logout": ;
-    "whoami": ReadIdentity;
-    "context list": ;
-    "context use": ;
-    "context set": ;
-    "context remove": ;
-    "context accept-restore": ReadRecovery;
-    "server": ReadServer, ReadOpenApi, Liveness, Readiness;
-    // Programs ask these: `bronzeward runner`, and whatever speaks GraphQL.
-    "api": QueryObservedState, ListObservationRuns, ReadObservationRun, TakeObservationRun,
-        StartObservationRun, EndObservationRun;
-    "diff": CreateDraft, PreviewDraft, ReadPreview;
-    "apply": PutDraftFragment, PublishDraft;
-    "export": ReadFragmentRevision;
-    "convert talhelper": ;
-    "convert topf": ;
-    "completion": ;
-    "man": ;
+const FILES: &[&[Reach]] = &[
+    commands::app::REACH,
+    commands::approve::REACH,
+    commands::cluster::REACH,
+    commands::context::REACH,
+    commands::dependency::REACH,
+    commands::draft::REACH,
+    commands::drift::REACH,
+    commands::edit::REACH,
+    commands::host::REACH,
+    commands::import::REACH,
+    commands::log::REACH,
+    commands::login::REACH,
+    commands::machine::REACH,
+    commands::observed::decision::REACH,
+    commands::observed::input::REACH,
+    commands::observed::modules::REACH,
+    commands::observed::views::REACH,
+    commands::operation::REACH,
+    commands::plan::REACH,
+    commands::recovery::REACH,
+    commands::release::REACH,
+    commands::selection::REACH,
+    commands::server::REACH,
+    commands::shell::REACH,
+    commands::sources::REACH,
+    commands::status::REACH,
+    commands::why::REACH,
+    convert::REACH,
+    folder::apply::REACH,
+    folder::diff::REACH,
+    folder::export::REACH,
+];
+
+pub fn reaches() -> impl Iterator<Item = &'static Reach> {
+    FILES.iter().copied().flatten()
 }
 
 // A route without a command does not compile, and the error names it.
@@ -156,7 +71,17 @@ const _: () = {
 };
 
 const fn is_reached(route: &Route) -> bool {
-    let mut commands = REACH;
+    let mut files = FILES;
+    while let [commands, others @ ..] = files {
+        if is_reached_by(route, commands) {
+            return true;
+        }
+        files = others;
+    }
+    false
+}
+
+const fn is_reached_by(route: &Route, mut commands: &[Reach]) -> bool {
     while let [(_, reached), others @ ..] = commands {
         let mut left = *reached;
         while let [one, rest @ ..] = left {
@@ -173,7 +98,7 @@ const fn is_reached(route: &Route) -> bool {
 
 /// Ends the help of each command below `path` with its roles.
 pub fn with_roles(command: Command, path: &str) -> Command {
-    match REACH.iter().find(|(name, _)| *name == path) {
+    match reaches().find(|(name, _)| *name == path) {
         Some(_) if names_roles(&command) => command,
         Some((_, routes)) => {
             let before = command

@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use bronzeward_cli::{REACH, command};
+use bronzeward_cli::{command, reaches};
 use bronzeward_client::api::routes;
 use bronzeward_client::wording::PROBLEMS;
 use clap::{Arg, Command};
@@ -48,9 +48,7 @@ fn every_route_has_a_command_whose_help_names_the_roles() {
         );
     }
     for route in routes::all() {
-        let row = REACH
-            .iter()
-            .find(|(_, routes)| routes.iter().any(|one| one.id == route.id));
+        let row = reaches().find(|(_, routes)| routes.iter().any(|one| one.id == route.id));
         let (words, _) = row.unwrap_or_else(|| panic!("no command has the route {}", route.id));
         let help = leaves
             .iter()

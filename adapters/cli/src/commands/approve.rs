@@ -15,9 +15,17 @@ use super::common::Reason;
 use super::observed::{self, Judged, decision};
 use super::{plan, release, shell};
 use crate::failure::{Done, Failure, Refusals, What};
+use crate::reach::reach;
 use crate::session::{Got, Session};
 use crate::value::{self, joined};
 use crate::{change, follow};
+
+reach! {
+    "review": ListPlans;
+    "approve": ApprovePlan;
+    "approval show": ReadApproval;
+    "approval revoke": RevokeApproval;
+}
 
 #[derive(Args)]
 pub struct Review {

@@ -13,8 +13,18 @@ use clap::{ArgGroup, Args, Subcommand};
 use super::common::{Listing, Reason, rows};
 use super::{access, talosctl};
 use crate::failure::{Done, Failure, Refusals, What};
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined, quoted};
+
+reach! {
+    "cluster list": ListClusters;
+    "cluster show": ReadCluster;
+    "cluster add": CreateCluster, CreateMachine;
+    "cluster access": ReadCluster;
+    "cluster set": ReplaceTalosCluster, ReplaceTalosEndpoints, RaiseContract;
+    "cluster announce": AnnounceWork;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -6,8 +6,17 @@ use serde_json::json;
 
 use crate::failure::{Done, Failure};
 use crate::home::Config;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined};
+
+reach! {
+    "context list": ;
+    "context use": ;
+    "context set": ;
+    "context remove": ;
+    "context accept-restore": ReadRecovery;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -5,8 +5,15 @@ use clap::Subcommand;
 
 use super::common::{Listing, Record, rows};
 use crate::failure::Done;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined};
+
+reach! {
+    "dependency list": ListDependencies;
+    "dependency show": ReadDependency, ListDependencyReleases;
+    "dependency alerts": ListDependencyAlerts, ListAlertsOfDependency;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -18,8 +18,23 @@ use super::{selection, shell, sources};
 use crate::drafting::Drafting;
 use crate::failure::{Done, Failure};
 use crate::publish::Publishing;
+use crate::reach::reach;
 use crate::session::{Got, Session, name};
 use crate::value::{self, joined};
+
+reach! {
+    "draft list": ListDrafts;
+    "draft show": ReadDraft;
+    "draft new": CreateDraft;
+    "draft use": ReadDraft;
+    "draft put fragment": PutDraftFragment;
+    "draft put profile": PutDraftProfile;
+    "draft put assignment": PutDraftAssignment;
+    "draft rm": RemoveDraftFragment, RemoveDraftProfile, RemoveDraftAssignment;
+    "draft renew": RenewPins;
+    "draft discard": DiscardDraft;
+    "draft publish": PublishDraft, CreatePlan;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -8,7 +8,13 @@ use super::common::SomeMachines;
 use super::importing::Importing;
 use crate::failure::{Done, Failure};
 use crate::planning::Planning;
+use crate::reach::reach;
 use crate::session::{Session, name};
+
+reach! {
+    "drift accept": StartIngestion;
+    "drift put-back": CreatePlan;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

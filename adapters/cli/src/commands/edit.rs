@@ -20,8 +20,13 @@ use crate::drafting::Drafting;
 use crate::failure::{Done, Exit, Failure, What};
 use crate::folder::manifest::Declared;
 use crate::folder::yaml;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::{home, value};
+
+reach! {
+    "edit": PutDraftFragment;
+}
 
 /// Begins the lines that are written for the person in the editor, and taken out again.
 const NOTICE: &str = "#> ";

@@ -12,8 +12,16 @@ use super::shell;
 use crate::failure::{Done, Failure};
 use crate::folder::yaml::quoted;
 use crate::follow::until;
+use crate::reach::reach;
 use crate::session::{Got, Session, begins, one};
 use crate::value::{self, joined};
+
+reach! {
+    "host list": ListHosts;
+    "host show": ReadHost;
+    "host add": EnrolHost;
+    "host lost": ReadStakes, ReportHostLost;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -14,8 +14,20 @@ use clap::Subcommand;
 use super::common::{Listing, NEWEST, Record, rows, taken};
 use super::importing::{self, Importing};
 use crate::failure::Done;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined};
+
+reach! {
+    "import start": StartIngestion;
+    "import list": ListIngestions;
+    "import show": ReadIngestion;
+    "import review": ReadIngestionReview;
+    "import secret": MarkIngestion;
+    "import continue": ContinueIngestion;
+    "import take-over": TakeOverIngestion;
+    "import abandon": AbandonIngestion;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -9,8 +9,14 @@ use clap::{Args, Subcommand};
 use super::common::{Confirmation, Listing, NEWEST, Reason, rows};
 use super::shell;
 use crate::failure::{Done, Failure};
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined};
+
+reach! {
+    "log": ListActs, ReadPrincipals;
+    "identity revoke": RevokeIdentity;
+}
 
 #[derive(Args)]
 pub struct Log {

@@ -14,9 +14,16 @@ use serde::Deserialize;
 
 use crate::failure::{Done, Failure, What};
 use crate::home::Config;
+use crate::reach::reach;
 use crate::session::tokens::{Issuer, provider_is_silent, signed_out};
 use crate::session::{Options, Session};
 use crate::value::{self, joined};
+
+reach! {
+    "login": ReadIdentity;
+    "logout": ;
+    "whoami": ReadIdentity;
+}
 
 #[derive(Args)]
 pub struct Login {

@@ -14,8 +14,22 @@ use super::history::{readings, timeline};
 use super::shell;
 use crate::failure::{Done, Refusals, What};
 use crate::planning::behind;
+use crate::reach::reach;
 use crate::session::{Got, Session, name};
 use crate::value::{self, joined};
+
+reach! {
+    "machine list": ListMachines;
+    "machine show": ReadMachine;
+    "machine add": CreateMachine;
+    "machine move": ReplaceTalosEndpoint;
+    "machine rename": ReplaceMachineName;
+    "machine timeline": ReadTimeline;
+    "machine readings": ListObservations;
+    "machine freeze": FreezeMachine;
+    "machine unfreeze": UnfreezeMachine;
+    "machine decommission": DecommissionMachine;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

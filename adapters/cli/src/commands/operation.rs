@@ -16,8 +16,19 @@ use super::observed::decision;
 use super::plan::{self, Only};
 use crate::failure::{Done, Failure, What};
 use crate::follow;
+use crate::reach::reach;
 use crate::session::{Got, Session};
 use crate::value::{self, joined};
+
+reach! {
+    "wait": ListOperations, ListOperationEvents;
+    "operation list": ListOperations;
+    "operation show": ReadOperation, ListOperationEvents;
+    "operation wait": ReadOperation;
+    "operation take-over": TakeOverOperation;
+    "operation settle": AccountAttempt;
+    "operation close": ResolveOperation;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

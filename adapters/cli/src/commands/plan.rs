@@ -14,9 +14,17 @@ use super::common::{Listing, NEWEST, Reason, Record, rows};
 use super::{release, shell};
 use crate::failure::{Done, Failure, Refusals, What};
 use crate::planning::{Planning, is_open};
+use crate::reach::reach;
 use crate::session::{Got, Session, name};
 use crate::value::{self, joined};
 use crate::{change, follow};
+
+reach! {
+    "plan create": CreatePlan;
+    "plan list": ListPlans;
+    "plan show": ReadPlan;
+    "plan cancel": CancelPlan;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

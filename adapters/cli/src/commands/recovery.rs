@@ -15,8 +15,18 @@ use clap::{Args, Subcommand};
 use super::common::{Confirmation, Reason, SomeMachines, Stated};
 use crate::failure::{Done, Failure, Refusals, What};
 use crate::follow;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined};
+
+reach! {
+    "recovery status": ReadRecovery;
+    "recovery enter": EnterRecovery;
+    "recovery settle": AccountScopes;
+    "recovery check": MarkScope;
+    "recovery release": ReleaseScope;
+    "recovery exit": ExitRecovery;
+}
 
 /// What is typed to confirm.
 const NAME: &str = "recovery";

@@ -9,8 +9,16 @@ use clap::Subcommand;
 
 use super::common::{Listing, NEWEST, OneMachine, Reason, Record, rows};
 use crate::failure::{Done, Failure};
+use crate::reach::reach;
 use crate::session::{Got, Session};
 use crate::value::{self, joined};
+
+reach! {
+    "release list": ListReleases;
+    "release show": ReadRelease;
+    "release config": ReadReleaseReview;
+    "release continue": ContinueRelease;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

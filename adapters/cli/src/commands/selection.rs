@@ -13,8 +13,17 @@ use clap::{Args, Subcommand};
 use super::{shell, sources};
 use crate::drafting::Drafting;
 use crate::failure::{Done, Failure};
+use crate::reach::reach;
 use crate::session::{Got, Session, name};
 use crate::value::{self, joined};
+
+reach! {
+    "assignment list": ListAssignments;
+    "assignment show": ReadAssignment, ReadAssignmentRevision;
+    "assignment history": ListAssignmentRevisions;
+    "assignment add": PutDraftAssignment;
+    "assignment remove": PutDraftAssignment;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -10,8 +10,16 @@ use reqwest::Method;
 use serde_json::json;
 
 use crate::failure::{Done, Failure};
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{self, joined};
+
+reach! {
+    "server": ReadServer, ReadOpenApi, Liveness, Readiness;
+    // Programs ask these: `bronzeward runner`, and whatever speaks GraphQL.
+    "api": QueryObservedState, ListObservationRuns, ReadObservationRun, TakeObservationRun,
+        StartObservationRun, EndObservationRun;
+}
 
 #[derive(Args)]
 pub struct About {

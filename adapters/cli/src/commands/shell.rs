@@ -9,7 +9,13 @@ use clap_complete::env::{Bash, EnvCompleter, Fish, Zsh};
 use clap_complete::{ArgValueCandidates, CompletionCandidate};
 
 use crate::failure::{Done, Failure};
+use crate::reach::reach;
 use crate::session::{Options, Session};
+
+reach! {
+    "completion": ;
+    "man": ;
+}
 
 /// Set by a shell that asks for candidates.
 pub const COMPLETE: &str = "BRONZECTL_COMPLETE";

@@ -10,8 +10,18 @@ use serde_json::Value;
 
 use super::common::{Listing, rows};
 use crate::failure::{Done, Failure};
+use crate::reach::reach;
 use crate::session::{Got, Session};
 use crate::value::{self, joined};
+
+reach! {
+    "fragment list": ListFragments;
+    "fragment show": ReadFragment, ReadFragmentRevision;
+    "fragment history": ListFragmentRevisions;
+    "profile list": ListProfiles;
+    "profile show": ReadProfile, ReadProfileRevision;
+    "profile history": ListProfileRevisions;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

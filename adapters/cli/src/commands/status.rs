@@ -16,8 +16,13 @@ use super::observed::waiting::Decisions;
 use super::why;
 use crate::drafting::Drafting;
 use crate::failure::{Done, Exit, Failure};
+use crate::reach::reach;
 use crate::session::{Session, name};
 use crate::value::joined;
+
+reach! {
+    "status": ReadServer, ReadRecovery, ListMachines, ListPlans;
+}
 
 #[derive(Args)]
 pub struct Status {

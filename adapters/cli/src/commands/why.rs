@@ -15,8 +15,13 @@ use super::observed;
 use crate::drafting::Drafting;
 use crate::failure::{Done, labelled};
 use crate::planning::{behind, is_open};
+use crate::reach::reach;
 use crate::session::{Got, Session, name};
 use crate::value::{self, joined};
+
+reach! {
+    "why": ReadMachine, ListPlans, ReadOperation;
+}
 
 pub struct Standing {
     pub state: &'static str,

@@ -15,8 +15,14 @@ use serde_json::json;
 
 use crate::failure::{Done, Failure};
 use crate::folder::{Fragment, files};
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::quoted;
+
+reach! {
+    "convert talhelper": ;
+    "convert topf": ;
+}
 
 #[derive(Subcommand)]
 pub enum Convert {

@@ -16,8 +16,13 @@ use super::{Folder, files};
 use crate::drafting::Drafting;
 use crate::failure::{Done, Failure, What};
 use crate::publish::Publishing;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::joined;
+
+reach! {
+    "apply": PutDraftFragment, PublishDraft;
+}
 
 #[derive(Args)]
 pub struct Apply {

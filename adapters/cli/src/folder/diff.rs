@@ -20,7 +20,12 @@ use crate::drafting::Drafting;
 use crate::failure::{Done, Exit, Failure, What};
 use crate::follow;
 use crate::out::Format;
+use crate::reach::reach;
 use crate::session::{Got, Session};
+
+reach! {
+    "diff": CreateDraft, PreviewDraft, ReadPreview;
+}
 
 #[derive(Args)]
 #[command(

@@ -10,8 +10,13 @@ use super::manifest::Declared;
 use super::standing::Standing;
 use super::{Folder, files};
 use crate::failure::{Done, Failure, What};
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::{joined, quoted};
+
+reach! {
+    "export": ReadFragmentRevision;
+}
 
 #[derive(Args)]
 pub struct Export {

@@ -3,7 +3,7 @@
 use bronzeward_api::bodies::timeline::{Event, TimelineEntry};
 use bronzeward_words::observed::DecisionState;
 use bronzeward_words::{
-    EventKind, JobEventKind, OperationState, PlanKind, Purpose, TimelineKind as Kind,
+    Action, EventKind, JobEventKind, OperationState, PlanKind, Purpose, TimelineKind as Kind,
 };
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -154,69 +154,8 @@ const fn job(kind: JobEventKind) -> &'static str {
     }
 }
 
-/// What somebody did, to stand behind their name.
+/// What somebody did, to stand behind their name. A newer server's act keeps its word.
 pub fn act(action: &str) -> String {
-    let did = match action {
-        "cluster-created" => "recorded a cluster",
-        "talos-cluster-replaced" => "changed a cluster's Talos identity",
-        "talos-endpoints-replaced" => "changed a cluster's Talos endpoints",
-        "contract-raised" => "raised a cluster's Talos version",
-        "machine-created" => "recorded a machine",
-        "endpoint-changed" => "changed a machine's address",
-        "machine-renamed" => "renamed a machine",
-        "machine-decommissioned" => "decommissioned a machine",
-        "draft-created" => "began a draft",
-        "draft-updated" => "changed a draft",
-        "draft-discarded" => "discarded a draft",
-        "draft-update-refused" => "had a change of a draft refused",
-        "preview-requested" => "asked for a preview of a draft",
-        "publication-requested" => "asked to publish a draft",
-        "ingestion-started" => "started an import",
-        "ingestion-marked" => "named a secret in an import",
-        "ingestion-continued" => "let an import go on",
-        "ingestion-taken-over" => "took an import over",
-        "ingestion-abandoned" => "abandoned an import",
-        "plan-created" => "made a plan",
-        "plan-approved" => "approved a plan",
-        "plan-cancelled" => "cancelled a plan",
-        "release-continued" => "let a release go on after a failure",
-        "approval-revoked" => "revoked an approval",
-        "identity-revoked" => "revoked an identity",
-        "machine-frozen" => "froze changes to a machine",
-        "machine-unfrozen" => "unfroze a machine",
-        "work-announced" => "announced work with another tool",
-        "recovery-entered" => "began recovery",
-        "recovery-exited" => "ended recovery",
-        "scopes-accounted" => "settled machines after a restore",
-        "scope-marked" => "checked a machine after a restore",
-        "scope-released" => "released a machine after a restore",
-        "attempt-accounted" => "settled a lost request",
-        "operation-taken-over" => "took an operation over",
-        "operation-resolved" => "closed an operation",
-        "modules-changed" => "brought modules in",
-        "decision-approved" => "approved a decision",
-        "decision-rejected" => "rejected a decision",
-        "observations-paused" => "paused decisions",
-        "observations-resumed" => "ended a pause of decisions",
-        "run-taken" => "took a run",
-        "run-started" => "started a run",
-        "run-ended" => "reported on a run's commands",
-        "read-taken" => "began to verify a run's end",
-        "host-enrolled" => "recorded a host",
-        "host-reported-lost" => "reported a host lost",
-        "app-created" => "recorded an app",
-        "app-settings-changed" => "changed an app's settings",
-        "app-rescued" => "gave a stranded app a host",
-        "app-cleared" => "let an app be started again",
-        "app-deleted" => "deleted an app",
-        "move-requested" => "asked for a move",
-        "move-approved" => "approved a cutover",
-        "move-aborted" => "aborted a move",
-        "token-issued" => "issued an automation token",
-        "token-rotated" => "rotated an automation token",
-        "token-revoked" => "revoked an automation token",
-        "service-identity-created" => "created an identity for automation",
-        newer => newer,
-    };
-    did.to_owned()
+    let known = Action::ALL.iter().find(|one| one.as_str() == action);
+    known.map_or(action, |one| one.did).to_owned()
 }

@@ -2,7 +2,7 @@
 
 use bronzeward_api::bodies::plan::{PlanChange, WaitingFor};
 use bronzeward_words::apps::{AppRefusal, CustodyStep};
-use bronzeward_words::{PreflightCause, TimelineKind, WaitingCondition};
+use bronzeward_words::{Action, PreflightCause, TimelineKind, WaitingCondition};
 use serde_json::{Value, from_value, json};
 
 use super::*;
@@ -100,8 +100,7 @@ fn nothing_is_said_in_a_word_of_the_api_that_has_another() {
     }
     said.extend(AppRefusal::ALL.map(|why| apps::refusal(why, None)));
     said.extend(CustodyStep::ALL.map(|step| apps::step(step).to_owned()));
-    let acts = include_str!("../../../../core/words/src/acts.rs").split(" = \"");
-    for (action, _) in acts.skip(1).filter_map(|rest| rest.split_once('"')) {
+    for action in Action::ALL.iter().map(|action| action.as_str()) {
         assert_ne!(act(action), action, "an act has no words");
         said.push(act(action));
     }

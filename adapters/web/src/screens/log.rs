@@ -28,7 +28,7 @@ struct Log<'a> {
     acts: Vec<Act>,
     people: BTreeSet<PrincipalId>,
     /// The API's word for each, by ours.
-    actions: BTreeMap<String, &'static str>,
+    actions: BTreeMap<&'static str, &'static str>,
     older: Option<String>,
 }
 
@@ -53,9 +53,7 @@ pub async fn show(visit: Visit) -> Result<Page> {
         names,
         acts: found.items,
         people,
-        actions: actions
-            .map(|one| (wording::act(one.as_str()), one.as_str()))
-            .collect(),
+        actions: actions.map(|one| (one.did, one.as_str())).collect(),
         older: visit.older(found.next),
     };
     Page::new("Log", &log)

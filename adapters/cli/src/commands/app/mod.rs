@@ -22,11 +22,26 @@ use super::common::{Confirmation, Listing, Reason};
 use super::shell;
 use crate::failure::{Done, Failure};
 use crate::follow::until;
+use crate::reach::reach;
 use crate::session::{Got, Session, begins, one};
 use crate::value;
 use following::{carried_out, given_up};
 pub use following::{outcome, shown_otherwise};
 use settings::SettingsFile;
+
+reach! {
+    "app list": ListApps;
+    "app show": ReadApp, ReadAppSettings, ListMoves;
+    "app create": CreateApp;
+    "app settings": ChangeAppSettings;
+    "app move": RequestMove, ReadMove;
+    "app cutover": ApproveMove;
+    "app abort": AbortMove;
+    "app clear": ClearApp;
+    "app rescue": RescueApp;
+    "app timeline": ReadAppTimeline;
+    "app delete": DeleteApp;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

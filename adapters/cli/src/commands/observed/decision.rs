@@ -16,8 +16,19 @@ use super::{called, time};
 use crate::commands::common::Record;
 use crate::failure::{Done, Exit, Failure, What};
 use crate::follow;
+use crate::reach::reach;
 use crate::session::{Got, Session, begins, one};
 use crate::value::{self, joined, quoted};
+
+reach! {
+    "decision list": ListObservedDecisions;
+    "decision show": ListObservedDecisions;
+    "decision approve": ApproveDecision;
+    "decision reject": RejectDecision;
+    "decision pause": PauseObservations;
+    "decision resume": PauseObservations;
+    "decision verify": TakeVerificationRead;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

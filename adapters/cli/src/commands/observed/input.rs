@@ -16,8 +16,13 @@ use serde_json::{Map, json};
 
 use crate::failure::{Done, Failure, What};
 use crate::follow;
+use crate::reach::reach;
 use crate::session::{Got, Session};
 use crate::value::{self, quoted};
+
+reach! {
+    "input post": PostObservationInput;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

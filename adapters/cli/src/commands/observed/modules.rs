@@ -16,8 +16,16 @@ use serde_json::json;
 use super::folder::{Folder, Found};
 use crate::commands::common::{Listing, NEWEST, rows};
 use crate::failure::{Done, Failure, What};
+use crate::reach::reach;
 use crate::session::{Got, Session};
 use crate::value::{self, joined, quoted};
+
+reach! {
+    "modules put": CreateObservationConfiguration;
+    "modules check": CreateObservationConfiguration;
+    "modules list": ListObservationConfigurations;
+    "modules show": ReadObservationConfiguration;
+}
 
 #[derive(Subcommand)]
 pub enum Command {

@@ -17,8 +17,15 @@ use super::{called, time};
 use crate::commands::common::Listing;
 use crate::failure::Done;
 use crate::out::Format;
+use crate::reach::reach;
 use crate::session::Session;
 use crate::value::joined;
+
+reach! {
+    "collection list": ListObservedCollections;
+    "resource list": ListObservedResources;
+    "difference list": ListObservedDifferences;
+}
 
 pub const DECISION_HEADS: [&str; 5] = ["ID", "FOR", "ACTION", "STATE", "DIFFERENCE"];
 

@@ -136,7 +136,8 @@ impl<C: ControlObjects, T: Runtime, R: Rules> Custodies<C, T, R> {
     fn learn(&self, read: &Read) {
         let mut known = self.known();
         let known = known.entry(read.custody.app).or_default();
-        if read.custody.revision >= known.highest || !self.rules.enforced(Rule::CustodyNeverBack) {
+        let onward = read.custody.revision >= known.highest;
+        if self.rules.holds(Rule::CustodyNeverBack, onward) {
             (known.highest, known.latest) = (read.custody.revision, Some(read.clone()));
         }
     }

@@ -71,7 +71,7 @@ impl Custody {
         let ahead = matches!(from, Beginning::Disk { .. }) && !self.at_stake().is_empty();
         let quiet = match data.position {
             Some(_) => data.continuable.is_some() && !ahead,
-            None => !rules.enforced(Rule::ContinueOnlyClosed),
+            None => rules.holds(Rule::ContinueOnlyClosed, false),
         };
         (quiet && data.region == stay.region).then_some(data)
     }

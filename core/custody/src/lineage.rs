@@ -125,7 +125,7 @@ impl Plan {
             plan.files.push(*span);
             plan.position = span.max;
             let follows = |later: &&Span| {
-                let overlaps = later.min <= span.max && rules.enforced(Rule::PlanOverlaps);
+                let overlaps = later.min <= span.max && rules.adds(Rule::PlanOverlaps);
                 (later.min == span.max + 1 || overlaps) && later.max > span.max
             };
             let following = spans.iter().filter(follows);
@@ -137,7 +137,7 @@ impl Plan {
         let whole = !rootless
             && rules.holds(Rule::PlanRefusesGap, !beyond)
             && rules.holds(Rule::ListPosition, exact)
-            && (!spans.is_empty() || rules.enforced(Rule::FirstTransaction));
+            && (!spans.is_empty() || rules.adds(Rule::FirstTransaction));
         match whole {
             true => Ok(plan),
             false => Err(Incomplete {

@@ -70,7 +70,7 @@ impl<W: HostWorld> Agent<W> {
         let lanes = rules.when(Rule::PatrolLanes, keys::lanes(app));
         let places = [keys::lineages(app)].into_iter().chain(lanes);
         let mut found = BTreeSet::new();
-        for below in places.filter(|_| rules.enforced(Rule::PatrolRuns)) {
+        for below in places.filter(|_| rules.adds(Rule::PatrolRuns)) {
             for object in self.versions(&below).await? {
                 let rest = object.key.strip_prefix(&below);
                 let name = rest.and_then(|rest| rest.split_once('/'));

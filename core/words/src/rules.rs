@@ -30,8 +30,13 @@ pub trait Rules: Copy + Send + Sync + 'static {
         (!self.holds(rule, false)).then_some(what)
     }
 
-    /// For a rule whose absence takes code of its own, which production never runs. Ask
-    /// [`Rules::holds`] or [`Rules::when`] wherever leaving something out is enough.
+    /// [`Rules::when`] for a step that is no value: whether it is taken.
+    fn adds(&self, rule: Rule) -> bool {
+        self.when(rule, ()).is_some()
+    }
+
+    /// For a rule whose absence takes code of its own, which production never runs. Ask in one of
+    /// the ways above wherever leaving something out is enough.
     fn enforced(&self, rule: Rule) -> bool {
         !self.holds(rule, false)
     }

@@ -99,7 +99,7 @@ impl Custody {
 
     pub(super) fn give_all_up<R: Rules>(&mut self, with: &Deciding<'_, R>) {
         (self.kind, self.custodian, self.data, self.failed) = (Gone, None, None, None);
-        self.park(with, |_| with.rules.enforced(Rule::EveryPrefixParked));
+        self.park(with, |_| with.rules.adds(Rule::EveryPrefixParked));
         self.leave_other_hosts(with);
     }
 

@@ -30,7 +30,7 @@ impl Custody {
         next.custody.weigh_readiness(with);
         let moving = next.moving()?;
         moving.tries = moving.ready.as_ref().ok_or(AppRefusal::NotReady)?.tries;
-        let any = moving.approved.is_some() && !with.rules.enforced(Rule::InputsApproved);
+        let any = moving.approved.is_some() && with.rules.holds(Rule::InputsApproved, false);
         must(moving.is_approved() || any, AppRefusal::NotApproved)?;
         let window = Duration::from_secs(moving.window_s.into());
         moving.stopped_from = Some(with.now);

@@ -143,7 +143,7 @@ impl Custody {
         let inputs = Digest::of(canonical_json(&inputs).unwrap_or_default().as_bytes());
         let inputs = format!("sha256:{}", inputs.hex());
         let changed = |given: &mut Approval| given.inputs != inputs;
-        if with.rules.enforced(Rule::InputsApproved) {
+        if with.rules.adds(Rule::InputsApproved) {
             moving.approved.take_if(changed);
         }
         let holds = |check| {

@@ -57,7 +57,7 @@ impl Custody {
         if !rules.enforced(Rule::StoredCopyKept) {
             custody.park(with, |other| !other.is_lane() && *other != extent);
         }
-        if rules.enforced(Rule::PrefixNamedFirst) {
+        if rules.adds(Rule::PrefixNamedFirst) {
             custody.name(extent);
         }
         custody.tenure = Some(Tenure {
@@ -90,7 +90,7 @@ impl Custody {
         let Some(last) = self
             .tenure
             .as_ref()
-            .filter(|_| with.rules.enforced(Rule::LossNamed))
+            .filter(|_| with.rules.adds(Rule::LossNamed))
         else {
             return;
         };

@@ -320,7 +320,7 @@ async fn follow_move<R: Rules, T: AppWrites>(
         window_s: Some(moving.window_s),
         state: state(custody.kind, moving),
         record: Some(moving.clone()),
-        self_approval: own && rules.enforced(Rule::SelfApprovalMarked),
+        self_approval: own && rules.adds(Rule::SelfApprovalMarked),
         ended_at: None,
         refusal: None,
         say: moving.say.as_deref().map(storable),

@@ -182,7 +182,7 @@ impl<W: HostWorld> Keeper<W> {
             let (key, version) = (object.key, object.version);
             into.push(Item { key, version });
         }
-        if list.versions.is_empty() || !rules.enforced(Rule::CopiedBeforeDeleted) {
+        if list.versions.is_empty() || !rules.adds(Rule::CopiedBeforeDeleted) {
             return Ok(list);
         }
         let copied = self.agent.versions(folder).await?.into_iter();

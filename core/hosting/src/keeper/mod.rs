@@ -175,7 +175,7 @@ impl<W: HostWorld> Keeper<W> {
 
     pub async fn halt(&self, place: Place) {
         let programs = &self.ports().programs;
-        let whole = self.ports().rules.enforced(Rule::WholeTreeStopped);
+        let whole = self.ports().rules.adds(Rule::WholeTreeStopped);
         programs.traffic(place, false);
         programs
             .stop(place, self.agent.timing.stop_grace, whole)

@@ -73,7 +73,7 @@ impl<W: HostWorld> Tenure<'_, W> {
             .await
         {
             Answer::Own => true,
-            Answer::Foreign => !ports.rules.enforced(Rule::OwnProcessAnswers),
+            Answer::Foreign => ports.rules.holds(Rule::OwnProcessAnswers, false),
             Answer::None => false,
         }
     }
@@ -85,7 +85,7 @@ impl<W: HostWorld> Tenure<'_, W> {
         let (rules, timing, first) = (self.ports().rules, self.timing(), self.now());
         let in_time = |from: Moment| {
             let in_time = self.now().since(from) <= timing.ready_within;
-            in_time || (trial && !rules.enforced(Rule::TrialInTime))
+            in_time || (trial && rules.holds(Rule::TrialInTime, in_time))
         };
         let late = format!(
             "the program did not answer within {:?}",
@@ -140,7 +140,7 @@ impl<W: HostWorld> Tenure<'_, W> {
         let launch = Launch {
             settings,
             trial,
-            tied: ports.rules.enforced(Rule::ProgramEndsWithAgent),
+            tied: ports.rules.adds(Rule::ProgramEndsWithAgent),
         };
         ports.programs.launch(self.place, launch).await
     }
@@ -210,7 +210,7 @@ impl<W: HostWorld> Tenure<'_, W> {
         if !rules.enforced(Rule::TrafficAfterConfirm) {
             self.switch_traffic(true);
         }
-        if rules.enforced(Rule::TrialTwice) {
+        if rules.adds(Rule::TrialTwice) {
             self.sleep(self.timing().settle).await;
             if !programs.runs(self.place).await {
                 return Err(ended());

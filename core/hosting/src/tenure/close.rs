@@ -85,7 +85,7 @@ impl<W: HostWorld> Tenure<'_, W> {
         let proved = async {
             let seen = self.keeper.stop(self.place, Some(self.database())).await?;
             self.open().await?;
-            if !self.state().flushed && rules.enforced(Rule::StoredBeforeClosed) {
+            if !self.state().flushed && rules.adds(Rule::StoredBeforeClosed) {
                 self.flush().await?;
                 self.state().flushed = true;
             }

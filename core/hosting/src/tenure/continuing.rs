@@ -56,7 +56,7 @@ pub(super) async fn inherit<W: HostWorld>(
     if !marks.is_none_or(fits) {
         return Ok(None);
     }
-    if matches!(from, Beginning::Disk { .. }) && rules.enforced(Rule::PositionFile) {
+    if matches!(from, Beginning::Disk { .. }) && rules.adds(Rule::PositionFile) {
         let (app, stay) = (custody.app, stay.id);
         let (place, mark) = (Place { app, stay }, marks.map(|marks| &*marks.database));
         match replicas.resume(place, database, position, mark).await {
@@ -94,7 +94,7 @@ impl<W: HostWorld> Tenure<'_, W> {
     /// Its first file is small, and shows all the same that this host can store.
     pub(super) async fn take_up(&self, inherited: &Inherited) -> Result<(), Fault> {
         let (ports, position) = (self.ports(), inherited.position);
-        if ports.rules.enforced(Rule::PositionFile) {
+        if ports.rules.adds(Rule::PositionFile) {
             let (place, database) = (self.place, self.database());
             // A disk was resumed before the tenure began, which its lineage depends on.
             if matches!(self.from, Beginning::Stored(_))

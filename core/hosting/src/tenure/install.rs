@@ -147,8 +147,8 @@ impl<W: HostWorld> Tenure<'_, W> {
         let (files, sizes): (Vec<_>, Vec<_>) = side_by_side(fetches).await?.into_iter().unzip();
         if !files.is_empty() {
             let verify = Verify {
-                files: ports.rules.enforced(Rule::FileVerified),
-                database: ports.rules.enforced(Rule::DatabaseChecked),
+                files: ports.rules.adds(Rule::FileVerified),
+                database: ports.rules.adds(Rule::DatabaseChecked),
             };
             let began = self.now();
             ports

@@ -91,7 +91,7 @@ impl<W: HostWorld> Tenure<'_, W> {
             return Ok(());
         }
         let continues = self.inherited.is_some();
-        if !continues && self.ports().rules.enforced(Rule::OpenAfterFirstFile) {
+        if !continues && self.ports().rules.adds(Rule::OpenAfterFirstFile) {
             self.send_archive().await?;
             self.send_changes().await?;
         }
@@ -172,7 +172,7 @@ impl<W: HostWorld> Tenure<'_, W> {
 
     /// Stores the folder if it has changed; `exactly` does not trust sizes and times.
     pub(super) async fn renew_archive(&self, exactly: bool) -> Result<(), Fault> {
-        if self.ports().rules.enforced(Rule::SameBytes) {
+        if self.ports().rules.adds(Rule::SameBytes) {
             self.send_archive().await?;
         }
         let (last, unsent) = {

@@ -12,8 +12,8 @@ use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::Alert;
 use bronzeward_engine::ports::store::{
-    DependencyRow, EntryKind, EntryOfDraft, EntryRow, ImportBaseRow, NewAccounting, NewAdoption,
-    ObservedState, Verdict,
+    ApprovalRecord, DependencyRow, EntryKind, EntryOfDraft, EntryRow, Idempotent, ImportBaseRow,
+    NewAccounting, NewAdoption, ObservedState, PlanRecord, ResponseRecord, Verdict,
 };
 use bronzeward_engine::rows::{ClaimRow, DraftRow, MachineRow, MachineStateRow, PlanStateRow};
 use bronzeward_machineconfig::secret::generation::GenerationPath;
@@ -30,11 +30,15 @@ use bronzeward_words::id::{
 use crate::pg::Row;
 use crate::ports::cloud::Report;
 use crate::sched::ProcessId;
-use crate::store::authoring::{Act, Head, Idempotent, References, TokenOf};
-use crate::store::execution::{
-    Alerted, ApprovalRecord, AttemptRow, Drift, Operation, PlanRecord, Release, ResponseRecord,
-};
+use crate::store::dependency::Alerted;
+use crate::store::drift::Drift;
+use crate::store::head::{Head, References};
+use crate::store::job::Operation;
 use crate::store::observed::{KeptInput, KeptRow, KeptRun, Modules};
+use crate::store::operation::AttemptRow;
+use crate::store::release::Release;
+use crate::store::request::Act;
+use crate::store::token::TokenOf;
 
 /// A row before and after.
 #[derive(Debug)]

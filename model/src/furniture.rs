@@ -124,7 +124,7 @@ pub fn grant_access(state: &mut State, cluster: ClusterId) {
 /// Tells the nodes which machines they are recorded as.
 pub fn name_nodes(state: &mut State) {
     let machines: Vec<(MachineId, Endpoint)> = {
-        let rows = state.db.tables.authoring.machines.values(Eye::COMMITTED);
+        let rows = state.db.tables.machine.machines.values(Eye::COMMITTED);
         rows.map(|row| (row.id, row.endpoint)).collect()
     };
     for (machine, endpoint) in machines {

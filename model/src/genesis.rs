@@ -56,8 +56,7 @@ impl Genesis {
             state.sched.advance(passed);
             let state = &mut *state;
             let epoch = bronzeward_words::id::EpochId::from_bits(state.rng.u128(..));
-            crate::store::authoring::found(state, epoch, [7; 32])
-                .map_err(|error| error.to_string())?;
+            crate::store::found(state, epoch, [7; 32]).map_err(|error| error.to_string())?;
             crate::furniture::furnish(state, MACHINES);
         }
         let mut run = Run::new(Arc::clone(&sim));

@@ -31,7 +31,7 @@ fn of_staged(state: &mut State) -> Option<ProcessId> {
     if state.hazard != Hazard::Leases || state.rng.u32(0..3) > 0 {
         return None;
     }
-    let mut claims = state.db.tables.authoring.claims.values(Eye::COMMITTED);
+    let mut claims = state.db.tables.ingestion.claims.values(Eye::COMMITTED);
     let staged = claims.find(|row| row.state == "held" && row.payload.is_some())?;
     let mut owners = state.house.owners.iter();
     let (owner, _) = owners.find(|(_, owner)| **owner == staged.fence.owner)?;

@@ -5,12 +5,13 @@
 
 use std::any::Any;
 
-use bronzeward_engine::ports::store::{EntryRow, NewAccounting};
+use bronzeward_engine::ports::store::{EntryRow, Idempotent, NewAccounting};
 use bronzeward_engine::rows::{ClaimRow, DraftRow, MachineStateRow};
 use bronzeward_words::TimelineKind;
 
-use crate::store::authoring::{Head, Idempotent};
-use crate::store::execution::{AttemptRow, Operation};
+use crate::store::head::Head;
+use crate::store::job::Operation;
+use crate::store::operation::AttemptRow;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Defect {

@@ -3,7 +3,7 @@
 
 use bronzeward_core::plan::Adopt;
 use bronzeward_core::plan::Terms;
-use bronzeward_engine::ports::store::{Insert, NewAdoption, Set};
+use bronzeward_engine::ports::store::{AdoptionWrites, Insert, NewAdoption, Set};
 use bronzeward_engine::rows::AppliedRow;
 use diesel::prelude::*;
 
@@ -43,3 +43,5 @@ impl Insert<NewAdoption> for PgTx {
         }
     }
 }
+
+impl AdoptionWrites for PgTx {}

@@ -122,7 +122,7 @@ impl Closing {
                 "SELECT r.id::text AS revision, r.claim_id::text AS claim FROM (\
                  SELECT id::text AS id, claim_id FROM fragment_revision UNION ALL \
                  SELECT id::text, claim_id FROM import_base_revision) r \
-                 JOIN staging_claim c ON c.id = r.claim_id WHERE c.taken IS NULL ORDER BY r.id",
+                 JOIN ingestion c ON c.id = r.claim_id WHERE c.taken IS NULL ORDER BY r.id",
             ))
             .await?;
         let session = tx.commit_pinned().await?;
@@ -243,7 +243,7 @@ async fn source(tx: &mut Transaction, one: &Rewritten, hide: Hide<'_>) -> Result
         .bind::<Text, _>(written_digest_key(&reference.kept.digest_key));
         tx.execute(insert).await?;
     }
-    let write = diesel::sql_query("UPDATE staging_claim SET taken = $2 WHERE id = $1")
+    let write = diesel::sql_query("UPDATE ingestion SET taken = $2 WHERE id = $1")
         .bind::<Text, _>(one.source.claim.to_string())
         .bind::<Jsonb, _>(taken::to_json(&one.taken));
     tx.execute(write).await?;

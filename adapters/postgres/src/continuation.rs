@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::operation::preflight::EarlierFailure;
-use bronzeward_engine::ports::store::{ContinuationReads, Insert, NewContinuation};
+use bronzeward_engine::ports::store::{
+    ContinuationReads, ContinuationWrites, Insert, NewContinuation,
+};
 use bronzeward_words::id::ReleaseId;
 use diesel::QueryableByName;
 use diesel::sql_types::{Array, Bool, Text, Timestamptz};
@@ -79,3 +81,5 @@ impl Insert<NewContinuation> for PgTx {
         )
     }
 }
+
+impl ContinuationWrites for PgTx {}

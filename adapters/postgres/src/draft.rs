@@ -2,8 +2,8 @@
 
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    DraftChange, DraftsOf, EntriesOf, EntriesOfEach, EntryKind, EntryOfDraft, Find, Guard,
-    InsertWith, List, NewDraft, Page, Paged, Save, Set, Written,
+    DraftChange, DraftReads, DraftWrites, DraftsOf, EntriesOf, EntriesOfEach, EntryKind,
+    EntryOfDraft, Find, Guard, InsertWith, List, NewDraft, Page, Paged, Save, Set, Written,
 };
 use bronzeward_engine::rows::{DraftRow, DraftStateRow};
 use bronzeward_words::id::{DraftId, ReleaseId};
@@ -110,3 +110,7 @@ impl Save<DraftId, DraftChange> for PgTx {
         save!(self, draft, of, guard, next)
     }
 }
+
+impl<M: Access> DraftReads for PgRows<M> {}
+
+impl DraftWrites for PgTx {}

@@ -3,7 +3,8 @@
 use bronzeward_core::drift::OpenDrift;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AnnouncementRow, DriftEnd, DriftOf, Insert, InsertWith, LastAnnouncement, Read, Set,
+    AnnouncementRow, DriftEnd, DriftOf, DriftReads, DriftWrites, Insert, InsertWith,
+    LastAnnouncement, Read, Set,
 };
 use bronzeward_words::id::MachineId;
 use diesel::prelude::*;
@@ -91,3 +92,7 @@ impl Insert<AnnouncementRow> for PgTx {
         insert!(self, work_announcement { [AnnouncementRow]: *new })
     }
 }
+
+impl<M: Access> DriftReads for PgRows<M> {}
+
+impl DriftWrites for PgTx {}

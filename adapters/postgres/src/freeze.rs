@@ -1,6 +1,6 @@
 //! A machine's freeze and its facts.
 
-use bronzeward_engine::ports::store::{Insert, NewFreeze, NewUnfreeze};
+use bronzeward_engine::ports::store::{FreezeWrites, Insert, NewFreeze, NewUnfreeze};
 use diesel::prelude::*;
 
 use crate::convert::{Out, one};
@@ -26,3 +26,5 @@ impl Insert<NewUnfreeze> for PgTx {
         })
     }
 }
+
+impl FreezeWrites for PgTx {}

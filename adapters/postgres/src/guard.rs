@@ -109,7 +109,7 @@ guarded!(operation {
     live: lease_until,
     lapsed: lease_until,
 });
-guarded!(staging_claim {
+guarded!(ingestion {
     state: state,
     owner: owner,
     generation: owner_gen,

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::head::{AssignmentAt, AssignmentContent, ProfileContent};
 use bronzeward_engine::ports::store::{
-    AssignmentOf, AssignmentRevisionRow, BaseText, Find, FragmentRevisionRow, HeadsNamed, HeadsOf,
-    ImportBaseRow, List, Page, Paged, ProfileRevisionRow, Read, ReferenceFilter, ReferenceRow,
-    RevisionsOf, SourceReads,
+    AssignmentOf, AssignmentRevisionRow, BaseText, DigestKeysOf, Find, FragmentRevisionRow,
+    HeadReads, HeadWrites, HeadsNamed, HeadsOf, ImportBaseRow, List, Page, Paged,
+    ProfileRevisionRow, Read, ReferenceFilter, ReferenceRow, RevisionsOf,
 };
 use bronzeward_engine::rows::HeadRow;
 use bronzeward_machineconfig::secret::envelope::Kept;
@@ -16,8 +16,8 @@ use bronzeward_machineconfig::secret::reference::{Declaration, Declarations};
 use bronzeward_machineconfig::text::path::Path;
 use bronzeward_words::canonical::DigestKey;
 use bronzeward_words::id::{
-    AssignmentRevisionId, ClusterId, FragmentRevisionId, HeadId, ImportBaseRevisionId,
-    ProfileRevisionId, RevisionId,
+    AssignmentRevisionId, FragmentRevisionId, HeadId, ImportBaseRevisionId, ProfileRevisionId,
+    RevisionId,
 };
 use bronzeward_words::name::Name;
 use bronzeward_words::{EmbeddedFormat, Encoding, Layer, ReferenceKind};
@@ -29,7 +29,7 @@ use crate::schema::{
     assignment_fragment, assignment_profile, assignment_revision, fragment_revision, head,
     import_base_revision, profile_pin, profile_revision, reference_row,
 };
-use crate::store::{Access, PgRows};
+use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Decode, Encode, raws};
 use crate::stored::spelling::{parts, spelled, texts};
 use crate::stored::{Loaded, Stored, loaded, narrow, stored};
@@ -328,8 +328,8 @@ impl<M: Access> Find<ReferenceFilter, ReferenceRow> for PgRows<M> {
     }
 }
 
-impl<M: Access> SourceReads for PgRows<M> {
-    async fn digest_keys(&mut self, cluster: ClusterId) -> Out<Vec<DigestKey>> {
+impl<M: Access> Find<DigestKeysOf, DigestKey> for PgRows<M> {
+    async fn find(&mut self, &DigestKeysOf(cluster): &DigestKeysOf) -> Out<Vec<DigestKey>> {
         use reference_row::dsl;
         let query = dsl::reference_row
             .filter(dsl::cluster_id.eq(cluster.to_string()))
@@ -339,3 +339,7 @@ impl<M: Access> SourceReads for PgRows<M> {
         self.rows(query).await
     }
 }
+
+impl<M: Access> HeadReads for PgRows<M> {}
+
+impl HeadWrites for PgTx {}

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    ClaimChange, ClaimFilter, ClaimOfKey, Find, Guard, Insert, List, LiveClaims, NewClaim, Page,
-    Paged, Read, Save, Written,
+    ClaimChange, ClaimFilter, ClaimOfKey, Find, Guard, IngestionReads, IngestionWrites, Insert,
+    List, LiveClaims, NewClaim, Page, Paged, Read, Save, Written,
 };
 use bronzeward_engine::rows::ClaimRow;
 use bronzeward_machineconfig::secret::taken;
@@ -19,7 +19,7 @@ use diesel::sql_types::Bool;
 
 use crate::convert::Out;
 use crate::page::begin;
-use crate::schema::{operation, staging_claim};
+use crate::schema::{ingestion, operation};
 use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Encode, raws};
 use crate::stored::spelling::{spelled, texts};
@@ -33,7 +33,7 @@ spelled! {
     Vec<Taken> as serde_json::Value, |it| taken::to_json(it), |json| taken::from_json(&json);
 }
 
-stored!(ClaimRow in staging_claim {
+stored!(ClaimRow in ingestion {
     id,
     kind,
     mode,
@@ -56,11 +56,11 @@ stored!(ClaimRow in staging_claim {
 /// The states of a claim that has not ended.
 pub(crate) const LIVE: [&str; 3] = ["held", "paused", "resumed"];
 
-type Condition = Box<dyn BoxableExpression<staging_claim::table, Pg, SqlType = Bool>>;
+type Condition = Box<dyn BoxableExpression<ingestion::table, Pg, SqlType = Bool>>;
 
 /// Live, and due at `now`: past its absolute expiry, or transient past its lease.
 fn due(now: DbTime) -> Condition {
-    use staging_claim::dsl;
+    use ingestion::dsl;
     Box::new(
         dsl::state.eq_any(LIVE).and(
             dsl::expires_at.le(Stamp(now)).or(dsl::mode
@@ -72,7 +72,7 @@ fn due(now: DbTime) -> Condition {
 
 /// Reads as `state` at `now`.
 fn reads_as(state: IngestionState, now: DbTime) -> Condition {
-    use staging_claim::dsl;
+    use ingestion::dsl;
     match state {
         IngestionState::Abandoned => Box::new(dsl::state.eq("abandoned").or(due(now))),
         IngestionState::Released => Box::new(dsl::state.eq("released")),
@@ -105,9 +105,9 @@ impl<M: Access> PgRows<M> {
 
 impl<M: Access> Find<BTreeSet<IngestionId>, ClaimRow> for PgRows<M> {
     async fn find(&mut self, ids: &BTreeSet<IngestionId>) -> Out<Vec<ClaimRow>> {
-        let query = staging_claim::table
-            .filter(staging_claim::id.eq_any(raws(ids)))
-            .order(staging_claim::id);
+        let query = ingestion::table
+            .filter(ingestion::id.eq_any(raws(ids)))
+            .order(ingestion::id);
         self.rows(query.select(ClaimRow::COLUMNS)).await
     }
 }
@@ -125,18 +125,18 @@ impl<M: Access> List<ClaimFilter, IngestionId, (ClaimRow, Option<OperationId>)> 
         filter: &ClaimFilter,
         page: &Page<IngestionId>,
     ) -> Out<Paged<(ClaimRow, Option<OperationId>)>> {
-        let mut query = staging_claim::table.select(ClaimRow::COLUMNS).into_boxed();
+        let mut query = ingestion::table.select(ClaimRow::COLUMNS).into_boxed();
         if let Some(state) = filter.state {
             query = query.filter(reads_as(state, filter.now));
         }
         narrow!(
             query,
-            staging_claim {
+            ingestion {
                 machine_id: filter.machine,
                 cluster_id: filter.cluster
             }
         );
-        let query = begin(query, page, "staging_claim", "created_at");
+        let query = begin(query, page, "ingestion", "created_at");
         let Paged { items, more } = self.page(query, page).await?;
         let items = self.with_operations(items).await?;
         Ok(Paged { items, more })
@@ -145,18 +145,18 @@ impl<M: Access> List<ClaimFilter, IngestionId, (ClaimRow, Option<OperationId>)> 
 
 impl<M: Access> Read<ClaimOfKey, IngestionId> for PgRows<M> {
     async fn read(&mut self, ClaimOfKey(principal, key): ClaimOfKey) -> Out<Option<IngestionId>> {
-        let live = staging_claim::table
-            .filter(staging_claim::principal_id.eq(principal.raw()))
-            .filter(staging_claim::idempotency_key.eq(key.raw()))
-            .filter(staging_claim::state.eq_any(LIVE));
-        self.row(live.select(staging_claim::id)).await
+        let live = ingestion::table
+            .filter(ingestion::principal_id.eq(principal.raw()))
+            .filter(ingestion::idempotency_key.eq(key.raw()))
+            .filter(ingestion::state.eq_any(LIVE));
+        self.row(live.select(ingestion::id)).await
     }
 }
 
 impl<M: Access> Find<LiveClaims, IngestionId> for PgRows<M> {
     async fn find(&mut self, which: &LiveClaims) -> Out<Vec<IngestionId>> {
-        use staging_claim::dsl;
-        let live = dsl::staging_claim.filter(dsl::state.eq_any(LIVE));
+        use ingestion::dsl;
+        let live = dsl::ingestion.filter(dsl::state.eq_any(LIVE));
         let live = live.order(dsl::id).select(dsl::id);
         let lapsed = dsl::lease_until.le(clock_timestamp());
         let expired = dsl::expires_at.le(clock_timestamp());
@@ -170,13 +170,13 @@ impl<M: Access> Find<LiveClaims, IngestionId> for PgRows<M> {
 
 impl Insert<NewClaim> for PgTx {
     async fn insert(&mut self, new: &NewClaim) -> Out<()> {
-        insert!(self, staging_claim { [ClaimRow]: new.row(), drift_revision: new.drift })
+        insert!(self, ingestion { [ClaimRow]: new.row(), drift_revision: new.drift })
     }
 }
 
 impl Save<IngestionId, ClaimChange> for PgTx {
     async fn save(&mut self, of: IngestionId, guard: &Guard, change: ClaimChange) -> Out<Written> {
-        let next = changes!(staging_claim {
+        let next = changes!(ingestion {
             state: change.state,
             review: change.review,
             (owner, owner_gen, owner_epoch): change.fence,
@@ -184,6 +184,10 @@ impl Save<IngestionId, ClaimChange> for PgTx {
             (payload, payload_digest): change.payload,
             taken: change.taken,
         });
-        save!(self, staging_claim, of, guard, next)
+        save!(self, ingestion, of, guard, next)
     }
 }
+
+impl<M: Access> IngestionReads for PgRows<M> {}
+
+impl IngestionWrites for PgTx {}

@@ -1,8 +1,8 @@
 //! The rows of operations of every kind.
 
 use bronzeward_engine::ports::store::{
-    Find, Guard, Insert, List, OperationChange, OperationFilter, OperationOf, Page, Paged, Read,
-    Save, Unended, Written,
+    Find, Guard, Insert, JobReads, JobWrites, List, OperationChange, OperationFilter, OperationOf,
+    Page, Paged, Read, Save, Unended, Written,
 };
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::OperationKind;
@@ -195,3 +195,7 @@ impl Save<OperationId, OperationChange> for PgTx {
         save!(self, operation, of, guard, next)
     }
 }
+
+impl<M: Access> JobReads for PgRows<M> {}
+
+impl JobWrites for PgTx {}

@@ -28,7 +28,7 @@ use crate::convert::{Out, fault};
 use crate::load_locked;
 use crate::machine::MACHINE;
 use crate::schema::{
-    draft, head, installation_state, machine, operation, plan_state, principal, staging_claim,
+    draft, head, ingestion, installation_state, machine, operation, plan_state, principal,
 };
 use crate::store::PgTx;
 use crate::stored::Stored;
@@ -61,7 +61,7 @@ macro_rules! locked {
 
 locked! {
     DraftId => DraftRow in draft.id;
-    IngestionId => ClaimRow in staging_claim.id;
+    IngestionId => ClaimRow in ingestion.id;
     PlanId => PlanStateRow in plan_state.plan_id;
     OperationId => OperationRow in operation.id;
 }

@@ -8,9 +8,9 @@ use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::revision::{BaselineRevision, TimelineRevision};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AllClusters, ClusterRow, Desired, EndpointChange, EndpointChangesIn, Find, Insert, InsertWith,
-    InventoryReads, List, LockMode, MachineBy, MachineFilter, NewCluster, NewMachine, Page, Paged,
-    Read, ScopeIn, Set,
+    AllClusters, AllScopes, ClusterRow, Desired, EndpointChange, EndpointChangesIn, Find, Insert,
+    InsertWith, List, LockMode, MachineBy, MachineFilter, MachineReads, MachineWrites, NewCluster,
+    NewMachine, Page, Paged, Read, ScopeIn, Set,
 };
 use bronzeward_engine::rows::{AppliedRow, MachineRow, MachineStateRow};
 use bronzeward_words::AppliedSource;
@@ -214,19 +214,21 @@ impl<M: Access> Find<EndpointChangesIn, (MachineId, TimelineRevision)> for PgRow
     }
 }
 
-impl<M: Access> InventoryReads for PgRows<M> {
+impl<M: Access> Find<AllScopes, (MachineId, ScopeState)> for PgRows<M> {
+    async fn find(&mut self, _: &AllScopes) -> Out<Vec<(MachineId, ScopeState)>> {
+        let columns = (machine::id, (machine::scope_state, machine::scope_epoch));
+        self.rows(machine::table.order(machine::id).select(columns))
+            .await
+    }
+}
+
+impl<M: Access> MachineReads for PgRows<M> {
     async fn imported_into(&mut self, cluster: ClusterId) -> Out<bool> {
         let imports = operation::table
             .filter(operation::cluster_id.eq(cluster.to_string()))
             .filter(operation::kind.eq("ingest"))
             .filter(operation::state.eq_any(["running", "succeeded"]));
         self.one(diesel::select(diesel::dsl::exists(imports))).await
-    }
-
-    async fn scopes(&mut self) -> Out<Vec<(MachineId, ScopeState)>> {
-        let columns = (machine::id, (machine::scope_state, machine::scope_epoch));
-        self.rows(machine::table.order(machine::id).select(columns))
-            .await
     }
 }
 
@@ -314,3 +316,5 @@ impl Set<BTreeSet<MachineId>, Desired> for PgTx {
         }
     }
 }
+
+impl MachineWrites for PgTx {}

@@ -35,44 +35,23 @@ const PUBLISHED: [u8; 32] = [
     0x71, 0x0a, 0x70, 0x06, 0x3f, 0x36, 0x08, 0xe7, 0x25, 0xcc, 0xe2, 0xdf, 0xc3, 0x99, 0x4e, 0xf6,
 ];
 
-/// A file that databases hold under its own checksum.
 macro_rules! migration {
-    ($version:literal, $number:literal, $name:literal) => {
+    ($version:literal, $name:literal, $file:literal) => {
         Migration {
             version: $version,
             name: $name,
-            sql: include_str!(concat!("../../../migrations/", $number, "_", $name, ".sql")),
-            published: None,
+            sql: include_str!(concat!(
+                env!("CARGO_MANIFEST_DIR"),
+                "/../../migrations/",
+                $file
+            )),
+            published: if $version == 1 { Some(PUBLISHED) } else { None },
         }
     };
 }
 
-/// The binary's migrations, in order.
-pub const MIGRATIONS: &[Migration] = &[
-    Migration {
-        version: 1,
-        name: "schema",
-        sql: include_str!("../../../migrations/0001_schema.sql"),
-        published: Some(PUBLISHED),
-    },
-    migration!(2, "0002", "real_use"),
-    migration!(3, "0003", "list_indexes"),
-    migration!(4, "0004", "release_records"),
-    migration!(5, "0005", "comments"),
-    migration!(6, "0006", "talos_versions"),
-    migration!(7, "0007", "talos_access"),
-    migration!(8, "0008", "machine_names"),
-    migration!(9, "0009", "drift_causes"),
-    migration!(10, "0010", "control_planes_and_modes"),
-    migration!(11, "0011", "forwarding"),
-    migration!(12, "0012", "failures_of_any_plan"),
-    migration!(13, "0013", "previews"),
-    migration!(14, "0014", "observed_state"),
-    migration!(15, "0015", "desired_values"),
-    migration!(16, "0016", "apps"),
-    migration!(17, "0017", "reuse"),
-    migration!(18, "0018", "page_indexes"),
-];
+/// The files of `migrations/`, in order, as `build.rs` lists them.
+pub const MIGRATIONS: &[Migration] = include!(concat!(env!("OUT_DIR"), "/migrations.rs"));
 
 impl Migration {
     /// What a database keeps of the file.

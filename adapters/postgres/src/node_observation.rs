@@ -13,12 +13,12 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::node_observation::unread;
 use bronzeward_engine::ports::store::{
-    DriftRead, Find, Insert, LastConfigurations, LastObservation, List, ObservationReads,
-    ObservationsOf, ObservedAfter, Page, Paged, Read,
+    AccessExpiryOf, DriftRead, Find, Insert, LastConfigurations, LastObservation, List,
+    NodeObservationReads, NodeObservationWrites, ObservationsOf, ObservedAfter, Page, Paged, Read,
 };
 use bronzeward_words::Purpose;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::{ClusterId, ObservationId};
+use bronzeward_words::id::ObservationId;
 use diesel::prelude::*;
 use diesel::sql_types::{Array, BigInt, Bool, Text, Timestamptz};
 
@@ -265,7 +265,15 @@ impl<M: Access> Find<LastConfigurations, Observation> for PgRows<M> {
     }
 }
 
-impl<M: Access> ObservationReads for PgRows<M> {
+impl<M: Access> Read<AccessExpiryOf, DbTime> for PgRows<M> {
+    async fn read(&mut self, AccessExpiryOf(of): AccessExpiryOf) -> Out<Option<DbTime>> {
+        let query = diesel::sql_query(ACCESS_EXPIRES).bind::<Text, _>(of.to_string());
+        let found: Option<ExpiryRecord> = self.optional(query).await?;
+        Ok(found.map(|record| record.expires.0))
+    }
+}
+
+impl<M: Access> NodeObservationReads for PgRows<M> {
     async fn drift_reads(&mut self, before: DbTime, limit: u16) -> Out<Vec<DriftRead>> {
         let query = diesel::sql_query(DRIFT_READS)
             .bind::<Timestamptz, _>(Stamp(before))
@@ -279,12 +287,6 @@ impl<M: Access> ObservationReads for PgRows<M> {
                 })
             })
             .collect()
-    }
-
-    async fn access_expires(&mut self, of: ClusterId) -> Out<Option<DbTime>> {
-        let query = diesel::sql_query(ACCESS_EXPIRES).bind::<Text, _>(of.to_string());
-        let found: Option<ExpiryRecord> = self.optional(query).await?;
-        Ok(found.map(|record| record.expires.0))
     }
 }
 
@@ -333,3 +335,5 @@ impl Insert<Vec<Observation>> for PgTx {
         })
     }
 }
+
+impl NodeObservationWrites for PgTx {}

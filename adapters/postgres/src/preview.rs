@@ -1,6 +1,8 @@
 //! Previews and their results.
 
-use bronzeward_engine::ports::store::{Insert, PreviewResultRow, PreviewRow, Read, ResultOf};
+use bronzeward_engine::ports::store::{
+    Insert, PreviewReads, PreviewResultRow, PreviewRow, PreviewWrites, Read, ResultOf,
+};
 use bronzeward_words::id::PreviewId;
 use diesel::prelude::*;
 
@@ -39,3 +41,7 @@ impl Insert<PreviewResultRow> for PgTx {
         insert!(self, preview_result { [PreviewResultRow]: *new })
     }
 }
+
+impl<M: Access> PreviewReads for PgRows<M> {}
+
+impl PreviewWrites for PgTx {}

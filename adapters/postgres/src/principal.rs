@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use bronzeward_core::principal::{Principal, Subject};
 use bronzeward_engine::ports::store::{
     DisplayName, Find, Insert, NewHuman, NewIdentityRevocation, NewServiceIdentity, PrincipalBy,
-    Read, Set,
+    PrincipalReads, PrincipalWrites, Read, Set,
 };
 use bronzeward_words::id::PrincipalId;
 use diesel::prelude::*;
@@ -135,3 +135,7 @@ impl Insert<NewIdentityRevocation> for PgTx {
         self.execute(token).await.map(drop)
     }
 }
+
+impl<M: Access> PrincipalReads for PgRows<M> {}
+
+impl PrincipalWrites for PgTx {}

@@ -12,7 +12,7 @@ use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::store::{
     Decided, EntryInto, ExitFrom, Insert, LastMark, MarkRow, NewDecommission, NewScopeAccounting,
     NewScopeMark, NewScopeRelease, Read, Reading, RecoveryEntry, RecoveryExit, RecoveryReads,
-    ScopeAccountingOf, ScopeIn, Set,
+    RecoveryWrites, ScopeAccountingOf, ScopeIn, Set,
 };
 use bronzeward_machineconfig::secret::generation::GenerationPath;
 use bronzeward_words::id::{ActId, MachineId, ObservationId};
@@ -252,3 +252,5 @@ impl Insert<NewDecommission> for PgTx {
         self.execute(retired).await.map(drop)
     }
 }
+
+impl RecoveryWrites for PgTx {}

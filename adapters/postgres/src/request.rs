@@ -6,7 +6,7 @@ use bronzeward_core::request::{Fingerprint, IdempotencyKey};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
     ActFilter, ActRow, IdempotencyRecord, Idempotent, Insert, InsertWith, List, Page, Paged, Read,
-    RequestKey, RequestReads,
+    RequestKey, RequestReads, RequestWrites,
 };
 use bronzeward_words::CallerKind;
 use bronzeward_words::canonical::DigestKey;
@@ -137,3 +137,5 @@ impl InsertWith<ActEntry, DbTime> for PgTx {
         insert!(self, act { [ActRow]: ActRow::of(new, *at), idempotency_key: new.key })
     }
 }
+
+impl RequestWrites for PgTx {}

@@ -541,6 +541,34 @@ diesel::table! {
 }
 
 diesel::table! {
+    ingestion (id) {
+        id -> Text,
+        kind -> Text,
+        mode -> Text,
+        source -> Text,
+        state -> Text,
+        review -> Nullable<Text>,
+        cluster_id -> Text,
+        draft_id -> Text,
+        machine_id -> Nullable<Text>,
+        drift_revision -> Nullable<Int8>,
+        principal_id -> Text,
+        role -> Text,
+        idempotency_key -> Nullable<Text>,
+        owner -> Text,
+        owner_gen -> Int8,
+        owner_epoch -> Text,
+        epoch -> Text,
+        lease_until -> Timestamptz,
+        expires_at -> Timestamptz,
+        created_at -> Timestamptz,
+        payload -> Nullable<Text>,
+        payload_digest -> Nullable<Bytea>,
+        taken -> Nullable<Jsonb>,
+    }
+}
+
+diesel::table! {
     installation_state (singleton) {
         singleton -> Bool,
         current_epoch -> Text,
@@ -881,7 +909,7 @@ diesel::table! {
         cluster_id -> Text,
         machine_id -> Text,
         release_id -> Text,
-        operation -> Text,
+        kind -> Text,
         mode -> Nullable<Text>,
         configuration_digest -> Bytea,
         contract -> Text,
@@ -1277,34 +1305,6 @@ diesel::table! {
 }
 
 diesel::table! {
-    staging_claim (id) {
-        id -> Text,
-        kind -> Text,
-        mode -> Text,
-        source -> Text,
-        state -> Text,
-        review -> Nullable<Text>,
-        cluster_id -> Text,
-        draft_id -> Text,
-        machine_id -> Nullable<Text>,
-        drift_revision -> Nullable<Int8>,
-        principal_id -> Text,
-        role -> Text,
-        idempotency_key -> Nullable<Text>,
-        owner -> Text,
-        owner_gen -> Int8,
-        owner_epoch -> Text,
-        epoch -> Text,
-        lease_until -> Timestamptz,
-        expires_at -> Timestamptz,
-        created_at -> Timestamptz,
-        payload -> Nullable<Text>,
-        payload_digest -> Nullable<Bytea>,
-        taken -> Nullable<Jsonb>,
-    }
-}
-
-diesel::table! {
     timeline_event (seq) {
         seq -> Int8,
         machine_id -> Nullable<Text>,
@@ -1426,9 +1426,9 @@ diesel::joinable!(drift_record -> machine (machine_id));
 diesel::joinable!(drift_record -> operation (late_landing));
 diesel::joinable!(fragment_revision -> cluster (cluster_id));
 diesel::joinable!(fragment_revision -> draft (draft_id));
+diesel::joinable!(fragment_revision -> ingestion (claim_id));
 diesel::joinable!(fragment_revision -> principal (author_id));
 diesel::joinable!(fragment_revision -> recovery_epoch (epoch));
-diesel::joinable!(fragment_revision -> staging_claim (claim_id));
 diesel::joinable!(head -> assignment_revision (assignment_revision_id));
 diesel::joinable!(head -> cluster (cluster_id));
 diesel::joinable!(head -> fragment_revision (fragment_revision_id));
@@ -1442,9 +1442,11 @@ diesel::joinable!(idempotency_record -> recovery_epoch (epoch));
 diesel::joinable!(identity_revocation -> act (act_id));
 diesel::joinable!(identity_revocation -> recovery_epoch (epoch));
 diesel::joinable!(import_base_revision -> draft (draft_id));
+diesel::joinable!(import_base_revision -> ingestion (claim_id));
 diesel::joinable!(import_base_revision -> principal (author_id));
 diesel::joinable!(import_base_revision -> recovery_epoch (epoch));
-diesel::joinable!(import_base_revision -> staging_claim (claim_id));
+diesel::joinable!(ingestion -> cluster (cluster_id));
+diesel::joinable!(ingestion -> principal (principal_id));
 diesel::joinable!(installation_state -> recovery_epoch (current_epoch));
 diesel::joinable!(machine -> cluster (cluster_id));
 diesel::joinable!(machine -> principal (created_by));
@@ -1482,10 +1484,10 @@ diesel::joinable!(observed_state -> observed_modules (modules_id));
 diesel::joinable!(operation -> cluster (cluster_id));
 diesel::joinable!(operation -> draft (draft_id));
 diesel::joinable!(operation -> import_base_revision (result_import_base));
+diesel::joinable!(operation -> ingestion (claim_id));
 diesel::joinable!(operation -> machine (machine_id));
 diesel::joinable!(operation -> plan (plan_id));
 diesel::joinable!(operation -> principal (created_by));
-diesel::joinable!(operation -> staging_claim (claim_id));
 diesel::joinable!(plan -> act (act_id));
 diesel::joinable!(plan -> assignment_revision (assignment_revision_id));
 diesel::joinable!(plan -> cluster (cluster_id));
@@ -1568,8 +1570,6 @@ diesel::joinable!(scope_unfreeze -> act (act_id));
 diesel::joinable!(scope_unfreeze -> machine (machine_id));
 diesel::joinable!(scope_unfreeze -> principal (principal_id));
 diesel::joinable!(scope_unfreeze -> recovery_epoch (epoch));
-diesel::joinable!(staging_claim -> cluster (cluster_id));
-diesel::joinable!(staging_claim -> principal (principal_id));
 diesel::joinable!(timeline_event -> act (act_id));
 diesel::joinable!(timeline_event -> machine (machine_id));
 diesel::joinable!(timeline_event -> operation (operation_id));

@@ -32,7 +32,7 @@ impl Access for Writing {}
 pub enum Reading {}
 impl Access for Reading {}
 
-/// One open transaction; every family of reads is written once for both accesses.
+/// One open transaction; each read is written once for both accesses.
 pub struct PgRows<M> {
     pub(crate) tx: Transaction,
     access: PhantomData<fn() -> M>,

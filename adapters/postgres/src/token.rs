@@ -6,7 +6,8 @@ use bronzeward_core::principal::token::{Token, TokenDigest};
 use bronzeward_core::principal::{Principal, Roles};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    AllTokens, Find, Guard, InsertWith, ListedToken, Read, RevokedAt, Save, TokenReads, Written,
+    AllTokens, Find, Guard, InsertWith, LatestRolesOf, ListedToken, Read, RevokedAt, Save,
+    TokenReads, TokenWrites, Written,
 };
 use bronzeward_words::id::{PrincipalId, TokenId};
 use diesel::prelude::*;
@@ -70,8 +71,8 @@ impl<M: Access> Find<AllTokens, ListedToken> for PgRows<M> {
     }
 }
 
-impl<M: Access> TokenReads for PgRows<M> {
-    async fn latest_roles(&mut self, identity: PrincipalId) -> Out<Option<Roles>> {
+impl<M: Access> Read<LatestRolesOf, Roles> for PgRows<M> {
+    async fn read(&mut self, LatestRolesOf(identity): LatestRolesOf) -> Out<Option<Roles>> {
         let query = automation_token::table
             .filter(automation_token::principal_id.eq(identity.to_string()))
             .order(automation_token::issued_at.desc())
@@ -80,6 +81,8 @@ impl<M: Access> TokenReads for PgRows<M> {
         self.row(query).await
     }
 }
+
+impl<M: Access> TokenReads for PgRows<M> {}
 
 impl InsertWith<Token, DbTime> for PgTx {
     async fn insert_with(&mut self, new: &Token, at: &DbTime) -> Out<()> {
@@ -97,3 +100,5 @@ impl Save<TokenId, RevokedAt> for PgTx {
         written(self.execute(update).await?)
     }
 }
+
+impl TokenWrites for PgTx {}

@@ -1,6 +1,6 @@
 //! Rows as lock calls return them: typed, flat, and without a decision.
 //!
-//! A family's further rows live beside its store traits. Conversions from the
+//! A feature's further rows live beside its store traits. Conversions from the
 //! database's spelling are the adapter's; an unknown spelling is its fault to report.
 
 use bronzeward_core::fence::Fence;
@@ -18,7 +18,7 @@ use bronzeward_words::id::{
     OperationId, PlanId, ReleaseId, TokenId,
 };
 use bronzeward_words::name::MachineName;
-use bronzeward_words::{AppliedSource, OperationKind};
+use bronzeward_words::{AppliedSource, OperationKind, Review};
 use bronzeward_words::{IngestionKind, Layer, Platform, Staging};
 
 /// A machine with its state row and what of its cluster every act needs.
@@ -99,8 +99,8 @@ pub struct ClaimRow {
     pub source: String,
     /// `held`, `paused`, `resumed`, `released` or `abandoned`.
     pub state: String,
-    /// `pending` or `continued`; none when no review was requested.
-    pub review: Option<String>,
+    /// None when no review was requested.
+    pub review: Option<Review>,
     pub cluster: ClusterId,
     pub draft: DraftId,
     pub machine: Option<MachineId>,

@@ -19,7 +19,7 @@ pub use binding::{Binding, Deadlines, PlanDefaults, PlanLimits, Requested};
 pub use create::{
     CreateFacts, CreateRefusal, DurationRefusal, NewPlan, ReleaseMachineFacts, create, in_range,
 };
-pub use kind::{Adopt, Terms};
+pub use kind::*;
 
 use crate::operation::preflight::Admission;
 use crate::principal::Signed;

@@ -253,8 +253,9 @@ rules! {
     ScopeFree: Decision, masked by OneHolderPerScope;
     /// The index that refuses a second unfinished operation on one machine.
     OneHolderPerScope: Schema("operation_scope_holder"), masked by ScopeFree;
-    /// Without it more machines of a cluster change at once than the rollout limit allows.
-    RolloutFree: Decision, masked by OneHolderPerRollout;
+    /// Without it a machine is changed although the one before it fails in that moment; without the
+    /// index too, several machines of a cluster change at once.
+    RolloutFree: Decision;
     /// The index that refuses a second unfinished operation in one cluster.
     OneHolderPerRollout: Schema("operation_rollout_holder"), masked by RolloutFree;
     /// Without it the next machine gets what has just failed on another one, before anybody
@@ -627,7 +628,7 @@ rules! {
     /// Without it two ingestions write one draft revision.
     OneIngestionPerRevision: Schema("operation_active_ingest");
     /// Without it two draft entries with one key both ingest.
-    OneClaimPerKey: Schema("staging_claim_live_key"), masked by IdempotencyKeyLock;
+    OneClaimPerKey: Schema("ingestion_live_key"), masked by IdempotencyKeyLock;
 
     // ---- recovery ----
 

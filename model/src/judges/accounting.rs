@@ -19,7 +19,7 @@ pub fn look(case: &Case<'_>) -> Verdict {
                 return violation("answers are kept", "an answer is gone");
             };
             let of = (after.attempt, 0)..=(after.attempt, i64::MAX);
-            if case.tables.execution.responses.range(SEEN, of).count() > 1 {
+            if case.tables.operation.responses.range(SEEN, of).count() > 1 {
                 return violation("an attempt is answered once", format!("{}", after.attempt));
             }
         }
@@ -78,7 +78,7 @@ fn stopped_at(case: &Case<'_>, attempt: &Attempt) -> Option<DbTime> {
     let said = said.map(|one| one.at);
     let of = attempt.machine;
     let after = (of, attempt.revision.0 + 1)..=(of, i64::MAX);
-    let mut entries = case.tables.execution.timelines.range(SEEN, after);
+    let mut entries = case.tables.timeline.timelines.range(SEEN, after);
     let moved = entries.find(|(_, entry)| {
         entry.kind == TimelineKind::OwnershipTransition
             && entry.operation == Some(attempt.operation)
@@ -97,7 +97,7 @@ pub(super) fn bracketed(
     from: DbTime,
     at: DbTime,
 ) -> Verdict {
-    let observations = &case.tables.execution.observations;
+    let observations = &case.tables.node_observation.observations;
     let (Some(start), Some(end)) = (observations.get(SEEN, &start), observations.get(SEEN, &end))
     else {
         return violation(words, format!("{machine}: without its readings"));
@@ -126,7 +126,7 @@ pub(super) fn bracketed(
 
 /// A resource that changed between the two is explained.
 fn explained(case: &Case<'_>, of: &NewAccounting) -> Verdict {
-    let observations = &case.tables.execution.observations;
+    let observations = &case.tables.node_observation.observations;
     let resource = |id: &ObservationId| {
         let seen = observations.get(SEEN, id)?;
         let read = seen.values.configuration.value()?;

@@ -1,41 +1,23 @@
-//! What an adoption rests on, and what a plan is made of.
+//! What an adoption rests on.
 
 use bronzeward_core::plan::Terms;
 use bronzeward_core::plan::{Adopt, Binding};
-use bronzeward_core::recovery::scope::ScopeState;
-use bronzeward_core::time::Span;
 use bronzeward_engine::ports::store::NewAdoption;
-use bronzeward_engine::rows::{MachineRow, MachineStateRow};
+use bronzeward_engine::rows::MachineStateRow;
 use bronzeward_words::digest::ConfigDigest;
-use bronzeward_words::id::RevisionId;
-use bronzeward_words::talos::MachineType;
 
 use super::case::{Case, SEEN};
 use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::Change;
 use crate::ports::node::Nodes;
-use crate::server::PLANS;
 
 pub fn look(case: &Case<'_>, nodes: &Nodes) -> Verdict {
     for change in case.changes {
-        match change {
-            Change::Adoption(changed) => {
-                if let Some(after) = &changed.after {
-                    adopted(case, nodes, after)?;
-                }
-            }
-            Change::Plan(changed) => {
-                if let (None, Some(after)) = (&changed.before, &changed.after) {
-                    planned(case, &after.binding)?;
-                }
-            }
-            Change::Approval(changed) => {
-                if let Some(after) = &changed.after {
-                    approved(case, after)?;
-                }
-            }
-            _ => {}
+        if let Change::Adoption(changed) = change
+            && let Some(after) = &changed.after
+        {
+            adopted(case, nodes, after)?;
         }
     }
     Ok(())
@@ -49,7 +31,7 @@ fn before<'a>(case: &'a Case<'_>, binding: &Binding) -> Option<&'a MachineStateR
         }
         _ => None,
     });
-    let states = &case.tables.authoring.machine_states;
+    let states = &case.tables.machine.machine_states;
     changed.or_else(|| states.get(SEEN, &binding.machine))
 }
 
@@ -64,18 +46,20 @@ fn adopted(case: &Case<'_>, nodes: &Nodes, new: &NewAdoption) -> Verdict {
     else {
         return violation(ADOPTED, said("not an adopt plan"));
     };
-    let execution = &case.tables.execution;
-    let of_machine = execution
+    let tables = case.tables;
+    let of_machine = tables
+        .node_observation
         .observations
         .values(SEEN)
         .filter(|seen| seen.started.machine == binding.machine);
     let Some(last) = of_machine.max_by_key(|seen| seen.started.basis) else {
         return violation(ADOPTED, said("nothing was read"));
     };
-    let approval = execution
+    let approval = tables
+        .plan
         .plan_states
         .get(SEEN, &binding.id)
-        .and_then(|state| execution.approvals.get(SEEN, &state.approval?));
+        .and_then(|state| tables.plan.approvals.get(SEEN, &state.approval?));
     let approved = approval.map(|record| record.approval.revision);
     if approved.is_none_or(|approved| last.started.basis <= approved) {
         return violation(ADOPTED, said("the last reading began before the approval"));
@@ -130,87 +114,4 @@ fn stands(case: &Case<'_>, new: &NewAdoption) -> Verdict {
         true => Ok(()),
         false => violation(ADOPTED, said("another drift record")),
     }
-}
-
-/// The longest length of time that a plan may ask for.
-const LONGEST: Span = Span::seconds(604_800);
-const MADE: &str = "a plan is made of what is selected and known";
-
-fn planned(case: &Case<'_>, binding: &Binding) -> Verdict {
-    let said = |what: &str| format!("{}: {what}", binding.id);
-    let authoring = &case.tables.authoring;
-    let state = authoring.machine_states.get(SEEN, &binding.machine);
-    let applied = state.and_then(|state| state.applied);
-    let key = (binding.release, binding.machine);
-    let Some(of) = case.tables.execution.release_machines.get(SEEN, &key) else {
-        return violation(MADE, said("the release does not cover the machine"));
-    };
-    let assigned = of.new.assignment.and_then(|(_, revision)| revision);
-    let mut heads = authoring.heads.values(SEEN);
-    let machine = binding.machine.to_string();
-    let head = heads.find(|head| head.row.subject == machine);
-    let current = head.and_then(|head| match head.row.revision {
-        Some(RevisionId::Assignment(id)) => Some(id),
-        _ => None,
-    });
-    if assigned != current {
-        return violation(MADE, said("compiled from another assignment"));
-    }
-    let machine = authoring.machines.get(SEEN, &binding.machine);
-    let unaccounted = |machine: &MachineRow| machine.scope == ScopeState::PreRestoreUnaccounted;
-    if machine.is_none_or(unaccounted) {
-        return violation(MADE, said("lost attempts may still land"));
-    }
-    if binding.expires_at - binding.created_at > LONGEST {
-        return violation(MADE, said("a length beyond its bounds"));
-    }
-    match binding.terms {
-        Terms::Adopt(_) => {
-            let releases = &case.tables.execution.release_machines;
-            let base = applied.and_then(|applied| {
-                let of = releases.get(SEEN, &(applied.release, binding.machine))?;
-                Some(of.new.import_base)
-            });
-            if binding.drift.is_none() && base == Some(of.new.import_base) {
-                return violation(MADE, said("adopts what is known"));
-            }
-        }
-        Terms::ApplyConfig(deadlines) => {
-            if state.and_then(|state| state.desired) != Some(binding.release) {
-                return violation(MADE, said("another release is Desired"));
-            }
-            if applied.is_none() {
-                return violation(MADE, said("nothing to compare the node with"));
-            }
-            if of.new.machine_type != MachineType::Worker && !binding.delivery.control_plane {
-                return violation(MADE, said("a control plane is taken for a worker"));
-            }
-            let most = Span::seconds(PLANS.max_transport);
-            if deadlines.transport > most || deadlines.transport > deadlines.verification {
-                return violation(MADE, said("a deadline beyond its bounds"));
-            }
-        }
-    }
-    Ok(())
-}
-
-fn approved(case: &Case<'_>, record: &crate::store::execution::ApprovalRecord) -> Verdict {
-    let approval = &record.approval;
-    let all = case.tables.execution.approvals.values(SEEN);
-    let same = all
-        .filter(|one| one.approval.plan == approval.plan && one.approval.epoch == approval.epoch);
-    if same.count() > 1 {
-        return violation(
-            "one approval per plan and epoch",
-            format!("{}", approval.id),
-        );
-    }
-    let binding = case.binding(approval.plan);
-    if binding.is_none_or(|binding| approval.at >= binding.expires_at) {
-        return violation(
-            "an expired plan is not approved",
-            format!("{}", approval.id),
-        );
-    }
-    Ok(())
 }

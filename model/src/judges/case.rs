@@ -16,7 +16,7 @@ use crate::change::{Change, Changed};
 use crate::journal::Held;
 use crate::pg::{Eye, Lockable, RowId, Tables};
 use crate::sched::ProcessId;
-use crate::store::execution::Operation;
+use crate::store::job::Operation;
 
 pub const SEEN: Eye = Eye::COMMITTED;
 
@@ -51,7 +51,7 @@ pub struct Case<'a> {
 
 impl Case<'_> {
     pub fn epoch(&self) -> Option<EpochId> {
-        let installation = self.tables.authoring.installation.get(SEEN, &());
+        let installation = self.tables.request.installation.get(SEEN, &());
         installation.map(|row| row.epoch)
     }
 
@@ -93,15 +93,15 @@ impl Case<'_> {
     }
 
     pub fn operations(&self) -> impl Iterator<Item = &Operation> {
-        self.tables.execution.operations.values(SEEN)
+        self.tables.operation.operations.values(SEEN)
     }
 
     pub fn operation(&self, id: OperationId) -> Option<&Operation> {
-        self.tables.execution.operations.get(SEEN, &id)
+        self.tables.operation.operations.get(SEEN, &id)
     }
 
     pub fn binding(&self, plan: PlanId) -> Option<&Binding> {
-        let plan = self.tables.execution.plans.get(SEEN, &plan)?;
+        let plan = self.tables.plan.plans.get(SEEN, &plan)?;
         Some(&plan.binding)
     }
 
@@ -122,31 +122,34 @@ impl Case<'_> {
 
     /// A machine's readings that began at this time or later.
     pub fn readings(&self, machine: MachineId, from: DbTime) -> impl Iterator<Item = &Observation> {
-        let all = self.tables.execution.observations.values(SEEN);
+        let all = self.tables.node_observation.observations.values(SEEN);
         all.filter(move |seen| seen.started.machine == machine && seen.started.started_at >= from)
     }
 
     /// The reading that an attempt was recorded on.
     pub fn evidence(&self, attempt: &Attempt) -> Option<&Observation> {
         self.tables
-            .execution
+            .node_observation
             .observations
             .get(SEEN, &attempt.evidence)
     }
 
     /// An operation's attempts with their answers and accountings, in order.
     pub fn attempts(&self, operation: OperationId) -> Vec<Attempt> {
-        let tries = &self.tables.execution.tries;
+        let tries = &self.tables.operation.tries;
         let ids = tries.range(SEEN, (operation, 0)..=(operation, u8::MAX));
         ids.filter_map(|(_, id)| self.attempt(*id)).collect()
     }
 
     pub fn attempt(&self, id: bronzeward_words::id::AttemptId) -> Option<Attempt> {
-        let execution = &self.tables.execution;
-        let mut attempt = execution.attempts.get(SEEN, &id)?.attempt.clone();
-        let mut answers = execution.responses.range(SEEN, (id, 0)..=(id, i64::MAX));
+        let tables = self.tables;
+        let mut attempt = tables.operation.attempts.get(SEEN, &id)?.attempt.clone();
+        let mut answers = tables
+            .operation
+            .responses
+            .range(SEEN, (id, 0)..=(id, i64::MAX));
         attempt.response = answers.next().map(|(_, answer)| answer.response);
-        let accounted = execution.accountings.get(SEEN, &id);
+        let accounted = tables.operation.accountings.get(SEEN, &id);
         attempt.accounting =
             accounted.map(
                 |accounting| bronzeward_core::operation::attempt::Accounting {

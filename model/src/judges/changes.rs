@@ -1,13 +1,13 @@
 //! Which state transitions a sweep reached, counted as they are committed.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use super::case::Case;
 use crate::change::{Change, Changed};
-use bronzeward_words::OperationKind;
 
 /// Whose transition, from which state, to which.
-pub type Moves = BTreeMap<(&'static str, String, String), u64>;
+pub type Moves = BTreeMap<(Cow<'static, str>, String, String), u64>;
 
 const NEW: &str = "new";
 
@@ -20,19 +20,15 @@ pub fn look(case: &Case<'_>, moves: &mut Moves) {
     for change in case.changes {
         let (what, [before, after]) = match change {
             Change::Operation(changed) => {
-                let after = changed.after.as_ref();
-                let what = match after.map(|one| one.row.kind) {
-                    Some(OperationKind::Publish) => "publish operation",
-                    Some(OperationKind::Ingest) => "ingest operation",
-                    Some(OperationKind::Adopt) => "adopt operation",
-                    Some(OperationKind::Action) => "action operation",
-                    _ => "apply-config operation",
+                let Some(after) = &changed.after else {
+                    continue;
                 };
-                (what, states(changed, |one| &one.row.state))
+                let what = format!("{} operation", after.row.kind);
+                (what.into(), states(changed, |one| &one.row.state))
             }
-            Change::PlanState(changed) => ("plan", states(changed, |row| &row.state)),
-            Change::Claim(changed) => ("claim", states(changed, |row| &row.state)),
-            Change::Machine(changed) => ("scope", states(changed, |row| row.scope.as_str())),
+            Change::PlanState(changed) => ("plan".into(), states(changed, |row| &row.state)),
+            Change::Claim(changed) => ("claim".into(), states(changed, |row| &row.state)),
+            Change::Machine(changed) => ("scope".into(), states(changed, |row| row.scope.as_str())),
             _ => continue,
         };
         if let Some(after) = after.filter(|_| before != after) {

@@ -86,7 +86,7 @@ impl End<'_> {
     fn readings(&self) -> impl Iterator<Item = &Observation> {
         let accounted = self.attempts.iter().filter_map(Attempt::accounted_at).max();
         let from = accounted.unwrap_or(TimelineRevision(0));
-        let all = self.case.tables.execution.observations.values(SEEN);
+        let all = self.case.tables.node_observation.observations.values(SEEN);
         all.filter(move |seen| {
             seen.started.machine == self.binding.machine && seen.started.basis > from
         })

@@ -31,15 +31,11 @@ pub fn look(case: &Case<'_>) -> Verdict {
 }
 
 fn overtakes(case: &Case<'_>, worker: &Binding, at: DbTime) -> bool {
-    let states = case.tables.execution.plan_states.values(SEEN);
+    let states = case.tables.plan.plan_states.values(SEEN);
     let live = states.filter(|state| matches!(state.state.as_str(), "proposed" | "approved"));
     live.filter_map(|state| case.binding(state.plan))
         .any(|other| {
-            let state = case
-                .tables
-                .authoring
-                .machine_states
-                .get(SEEN, &other.machine);
+            let state = case.tables.machine.machine_states.get(SEEN, &other.machine);
             other.delivery.control_plane
                 && other.release == worker.release
                 && (other.created_at..other.expires_at).contains(&at)
@@ -55,12 +51,12 @@ fn spared(case: &Case<'_>, binding: &Binding, attempt: &Attempt) -> bool {
     else {
         return false;
     };
-    let machines = case.tables.authoring.machines.values(SEEN);
+    let machines = case.tables.machine.machines.values(SEEN);
     let planes: Vec<_> = machines
         .filter(|machine| {
             let of = case
                 .tables
-                .execution
+                .release
                 .release_machines
                 .get(SEEN, &(binding.release, machine.id));
             machine.scope != ScopeState::Retired

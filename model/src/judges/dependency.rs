@@ -14,7 +14,7 @@ use super::case::{Case, SEEN};
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
 use crate::server::WATCHING;
-use crate::store::execution::{Alerted, depends};
+use crate::store::dependency::{Alerted, depends};
 
 #[derive(Clone, Debug, Default)]
 pub struct Dependencies {
@@ -26,7 +26,7 @@ pub struct Dependencies {
 
 /// The releases that need a version, as the commit leaves them.
 fn dependents(case: &Case<'_>, on: &Dependency) -> BTreeSet<ReleaseId> {
-    let machines = case.tables.execution.release_machines.values(SEEN);
+    let machines = case.tables.release.release_machines.values(SEEN);
     let of = machines.filter(|machine| depends(machine, on));
     of.map(|machine| machine.release).collect()
 }
@@ -99,7 +99,7 @@ impl Dependencies {
         let Some(after) = &changed.after else {
             return Ok(());
         };
-        let monitor = case.tables.execution.monitor.get(SEEN, &());
+        let monitor = case.tables.dependency.monitor.get(SEEN, &());
         if monitor.is_some_and(|monitor| after.number <= monitor.logged) {
             let said = format!("{}", after.alert.row.id);
             return violation("the log passes no alert", said);
@@ -127,7 +127,7 @@ impl Dependencies {
         {
             return violation("a stall is told once", "it is told again");
         }
-        let alerts = &case.tables.execution.alerts;
+        let alerts = &case.tables.dependency.alerts;
         let passed = alerts.iter(SEEN);
         let passed = passed.filter(|(number, _)| **number > before.logged);
         let mut passed = passed.take_while(|(number, _)| **number <= after.logged);
@@ -169,7 +169,7 @@ fn scheduled(
     let (Class::Retained, Some(time)) = (after.status.class, &after.status.scheduled) else {
         return Ok(());
     };
-    let alerts = case.tables.execution.alerts.values(SEEN);
+    let alerts = case.tables.dependency.alerts.values(SEEN);
     let of_time = alerts.filter(|alerted| {
         let subject = alerted.alert.row.subject.as_ref();
         subject.is_some_and(|subject| {

@@ -43,7 +43,7 @@ pub fn look(case: &Case<'_>) -> Verdict {
                 ("a claim", payload.is_some_and(|(text, _)| holds(text)))
             }
             Change::ImportBase(id) => {
-                let base = case.tables.authoring.import_bases.get(SEEN, id);
+                let base = case.tables.head.import_bases.get(SEEN, id);
                 let shown = |row: &ImportBaseRow| holds(&row.document) || holds(&row.canonical);
                 ("an import base", base.is_some_and(shown))
             }
@@ -67,10 +67,9 @@ pub fn look(case: &Case<'_>) -> Verdict {
 
 /// Documents, what a reviewer is shown, and what a plan says of a node.
 pub fn at_the_end(tables: &Tables) -> Verdict {
-    let authoring = &tables.authoring;
-    let mut fragments = authoring.fragments.values(SEEN);
-    let mut machines = tables.execution.release_machines.values(SEEN);
-    let mut plans = tables.execution.plans.values(SEEN);
+    let mut fragments = tables.head.fragments.values(SEEN);
+    let mut machines = tables.release.release_machines.values(SEEN);
+    let mut plans = tables.plan.plans.values(SEEN);
     let found = [
         ("a fragment", fragments.any(|row| holds(&row.row.document))),
         ("a machine of a release", machines.any(shows)),
@@ -95,7 +94,7 @@ mod tests {
     use crate::change::Changed;
     use crate::journal::Held;
     use crate::sched::ProcessId;
-    use crate::store::authoring::Act;
+    use crate::store::request::Act;
 
     fn verdict(subject: &str) -> Verdict {
         let row = ActRow {

@@ -4,14 +4,14 @@
 
 use bronzeward_core::operation::attempt::{Attempt, ResponseClass};
 use bronzeward_core::plan::Binding;
-use bronzeward_core::plan::Terms;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::id::{ApprovalId, OperationId, PlanId};
-use bronzeward_words::{OperationKind, Purpose, TimelineKind};
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
+use super::plan::{only_records, sends};
 use super::spelling::shows;
 use super::{Verdict, delivery, violation};
 use crate::change::Change;
@@ -46,14 +46,14 @@ fn commitment(case: &Case<'_>, row: &OperationRow, plan: PlanId) -> Verdict {
     unchanged(case, binding)?;
     let state = case
         .tables
-        .authoring
+        .machine
         .machine_states
         .get(SEEN, &binding.machine);
     let desired = state.and_then(|state| state.desired);
-    if row.kind != OperationKind::Adopt && desired != binding.desired {
+    if !only_records(row.kind) && desired != binding.desired {
         return violation("Desired stands at the commitment", format!("{}", row.id));
     }
-    if row.kind != OperationKind::Adopt {
+    if !only_records(row.kind) {
         after_failures(case, binding, row)?;
     }
     if row.fence.as_ref().map(|fence| fence.epoch) != case.epoch() {
@@ -65,7 +65,7 @@ fn commitment(case: &Case<'_>, row: &OperationRow, plan: PlanId) -> Verdict {
 /// What was approved before the latest failure of its release stays where it is until somebody
 /// lets the release go on.
 fn after_failures(case: &Case<'_>, binding: &Binding, row: &OperationRow) -> Verdict {
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let of_release = |plan: Option<PlanId>| {
         let plan = plan.and_then(|plan| case.binding(plan));
         plan.is_some_and(|plan| plan.release == binding.release)
@@ -79,7 +79,8 @@ fn after_failures(case: &Case<'_>, binding: &Binding, row: &OperationRow) -> Ver
     let Some(machine) = latest.row.machine else {
         return Ok(());
     };
-    let entries = execution
+    let entries = tables
+        .timeline
         .timelines
         .range(SEEN, (machine, 0)..=(machine, i64::MAX));
     let ended = entries
@@ -88,11 +89,15 @@ fn after_failures(case: &Case<'_>, binding: &Binding, row: &OperationRow) -> Ver
         })
         .map(|(_, entry)| entry.at)
         .max();
-    let state = execution.plan_states.get(SEEN, &binding.id);
+    let state = tables.plan.plan_states.get(SEEN, &binding.id);
     let approval = state.and_then(|state| state.approval);
-    let approval = approval.and_then(|id| execution.approvals.get(SEEN, &id));
+    let approval = approval.and_then(|id| tables.plan.approvals.get(SEEN, &id));
     let approved = approval.map(|record| record.approval.at);
-    let goes_on = execution.continuations.get(SEEN, &latest.row.id).is_some();
+    let goes_on = tables
+        .continuation
+        .continuations
+        .get(SEEN, &latest.row.id)
+        .is_some();
     match goes_on || approved > ended {
         true => Ok(()),
         false => violation(
@@ -156,8 +161,8 @@ pub(super) fn authorised(
     at: DbTime,
 ) -> Verdict {
     let plan = binding.id;
-    let execution = &case.tables.execution;
-    let state = execution.plan_states.get(SEEN, &plan);
+    let tables = case.tables;
+    let state = tables.plan.plan_states.get(SEEN, &plan);
     let committed = state.is_some_and(|state| state.operation == Some(operation));
     if !committed {
         return violation("a plan is committed to its operation", format!("{plan}"));
@@ -165,15 +170,16 @@ pub(super) fn authorised(
     if at >= binding.expires_at {
         return violation("an expired plan authorises nothing", format!("{plan}"));
     }
-    if execution.cancellations.get(SEEN, &plan).is_some() {
+    if tables.plan.cancellations.get(SEEN, &plan).is_some() {
         return violation("a cancelled plan authorises nothing", format!("{plan}"));
     }
     let approval: Option<ApprovalId> = state.and_then(|state| state.approval);
-    let approval = approval.and_then(|id| execution.approvals.get(SEEN, &id));
+    let approval = approval.and_then(|id| tables.plan.approvals.get(SEEN, &id));
     let Some(approval) = approval.map(|record| &record.approval) else {
         return violation("an approval stands behind the plan", format!("{plan}"));
     };
-    if execution
+    if tables
+        .plan
         .approval_revocations
         .get(SEEN, &approval.id)
         .is_some()
@@ -185,7 +191,7 @@ pub(super) fn authorised(
     }
     let approver = case
         .tables
-        .authoring
+        .principal
         .principals
         .get(SEEN, &approval.approver.principal);
     if approver.is_none_or(|row| row.revoked_at.is_some()) {
@@ -196,7 +202,7 @@ pub(super) fn authorised(
 
 /// The machine's gate is open for the plan.
 pub(super) fn gate(case: &Case<'_>, binding: &Binding) -> Verdict {
-    let machine = case.tables.authoring.machines.get(SEEN, &binding.machine);
+    let machine = case.tables.machine.machines.get(SEEN, &binding.machine);
     let Some(machine) = machine else {
         return violation("a plan has its machine", format!("{}", binding.id));
     };
@@ -205,14 +211,14 @@ pub(super) fn gate(case: &Case<'_>, binding: &Binding) -> Verdict {
         return violation("no mutation through a closed gate", said);
     }
     // A freeze stops what would be sent, and no adoption record.
-    let sends = !matches!(binding.terms, Terms::Adopt(_));
+    let sends = sends(binding);
     if sends && machine.frozen {
         return violation(
             "no mutation through a closed gate",
             format!("{} is frozen", machine.id),
         );
     }
-    let recovering = case.tables.authoring.installation.get(SEEN, &());
+    let recovering = case.tables.request.installation.get(SEEN, &());
     let recovering = recovering.is_some_and(|row| row.recovery_mode);
     let released =
         matches!(machine.scope, ScopeState::Released { epoch } if Some(epoch) == case.epoch());
@@ -238,7 +244,7 @@ fn open_drift(
     case: &Case<'_>,
     machine: bronzeward_words::id::MachineId,
 ) -> Option<bronzeward_core::revision::TimelineRevision> {
-    let drifts = &case.tables.execution.drifts;
+    let drifts = &case.tables.drift.drifts;
     let mut of = drifts.range(SEEN, (machine, 0)..=(machine, i64::MAX));
     of.find(|(_, drift)| drift.closed.is_none())
         .map(|((_, opened), _)| bronzeward_core::revision::TimelineRevision(*opened))
@@ -246,15 +252,15 @@ fn open_drift(
 
 /// Assignment and baseline are as the plan binds them. An adoption changes the baseline itself.
 pub(super) fn unchanged(case: &Case<'_>, binding: &Binding) -> Verdict {
-    let authoring = &case.tables.authoring;
-    let state = authoring.machine_states.get(SEEN, &binding.machine);
+    let tables = case.tables;
+    let state = tables.machine.machine_states.get(SEEN, &binding.machine);
     let baseline = state
         .and_then(|state| state.applied)
         .map(|applied| applied.baseline);
-    if !matches!(binding.terms, Terms::Adopt(_)) && baseline != binding.baseline {
+    if sends(binding) && baseline != binding.baseline {
         return violation("the baseline is the bound one", format!("{}", binding.id));
     }
-    let heads = authoring.heads.values(SEEN);
+    let heads = tables.head.heads.values(SEEN);
     let mut of = heads.filter(|head| head.row.subject == binding.machine.to_string());
     let current =
         of.find(|head| matches!(head.row.id, bronzeward_words::id::HeadId::Assignment(_)));
@@ -321,7 +327,7 @@ fn evidence(case: &Case<'_>, binding: &Binding, attempt: &Attempt) -> Verdict {
     let id = attempt.id;
     let seen = case
         .tables
-        .execution
+        .node_observation
         .observations
         .get(SEEN, &attempt.evidence);
     let Some(seen) = seen else {
@@ -356,7 +362,7 @@ fn evidence(case: &Case<'_>, binding: &Binding, attempt: &Attempt) -> Verdict {
     if !expected {
         return violation(FRESH, said("another configuration"));
     }
-    let observations = case.tables.execution.observations.values(SEEN);
+    let observations = case.tables.node_observation.observations.values(SEEN);
     let newer = observations.filter(|one| {
         one.started.machine == binding.machine && one.started.basis > seen.started.basis
     });

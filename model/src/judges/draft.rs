@@ -13,8 +13,8 @@ use bronzeward_words::{HeadKind, OperationKind};
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
-use crate::store::authoring::Head;
-use crate::store::execution::holds;
+use crate::store::head::Head;
+use crate::store::job::holds;
 
 pub fn look(case: &Case<'_>, expected: &BTreeMap<RequestId, Etag>) -> Verdict {
     for change in case.changes {
@@ -70,7 +70,7 @@ fn draft(
         }
     }
     if let DraftStateRow::Published(release) = after.state {
-        let release = case.tables.execution.releases.get(SEEN, &release);
+        let release = case.tables.release.releases.get(SEEN, &release);
         let bound = release.map(|release| release.row.draft_revision);
         if bound != Some(before.etag.revision) {
             return violation("a release is of the draft as it stood", format!("{id}"));
@@ -98,7 +98,7 @@ fn head(case: &Case<'_>, changed: &Changed<Head>) -> Verdict {
     {
         return violation("revisions go up by one", format!("{:?}", after.row.id));
     }
-    let heads = case.tables.authoring.heads.values(SEEN);
+    let heads = case.tables.head.heads.values(SEEN);
     let same = heads.filter(|one| {
         one.kind == after.kind
             && one.row.cluster == after.row.cluster
@@ -121,7 +121,7 @@ fn head(case: &Case<'_>, changed: &Changed<Head>) -> Verdict {
 /// scope is released, and with a release that covers it.
 fn reassigned(case: &Case<'_>, subject: &str) -> Verdict {
     let said = || subject.to_owned();
-    let machines = &mut case.tables.authoring.machines.values(SEEN);
+    let machines = &mut case.tables.machine.machines.values(SEEN);
     let Some(machine) = machines.find(|row| row.id.to_string() == subject) else {
         return violation("an assignment is a machine's", said());
     };
@@ -134,7 +134,7 @@ fn reassigned(case: &Case<'_>, subject: &str) -> Verdict {
     if held {
         return violation("a held scope freezes the assignment", said());
     }
-    let installation = case.tables.authoring.installation.get(SEEN, &());
+    let installation = case.tables.request.installation.get(SEEN, &());
     let recovering = installation.is_some_and(|row| row.recovery_mode);
     if recovering && !let_go(case, machine) {
         return violation("an unreleased scope freezes the assignment", said());
@@ -142,7 +142,7 @@ fn reassigned(case: &Case<'_>, subject: &str) -> Verdict {
     let covered = case.changes.iter().any(|change| match change {
         Change::Release(changed) => changed.after.as_ref().is_some_and(|release| {
             let key = (release.row.id, machine.id);
-            let covered = &case.tables.execution.release_machines;
+            let covered = &case.tables.release.release_machines;
             covered.get(SEEN, &key).is_some()
         }),
         _ => false,
@@ -167,9 +167,9 @@ const STANDS: &str = "an entry names what stands";
 /// selected name is proposed or has a head with a revision, and a selected fragment is of its
 /// layer.
 fn named(case: &Case<'_>, draft: DraftId, entry: &EntryOfDraft) -> Verdict {
-    let authoring = &case.tables.authoring;
+    let tables = case.tables;
     let said = |what: &str| format!("{} of {draft}: {what}", entry.subject);
-    let Some(cluster) = authoring.drafts.get(SEEN, &draft).map(|row| row.cluster) else {
+    let Some(cluster) = tables.draft.drafts.get(SEEN, &draft).map(|row| row.cluster) else {
         return violation(STANDS, said("no such draft"));
     };
     let standing = Standing {
@@ -179,7 +179,7 @@ fn named(case: &Case<'_>, draft: DraftId, entry: &EntryOfDraft) -> Verdict {
     };
     match entry.revision {
         Some(RevisionId::Profile(id)) => {
-            let profile = authoring.profiles.get(SEEN, &id);
+            let profile = tables.head.profiles.get(SEEN, &id);
             let pins = profile.map_or(&[][..], |row| &row.content.fragments);
             match pins.iter().all(|pin| standing.pin(*pin)) {
                 true => Ok(()),
@@ -187,7 +187,7 @@ fn named(case: &Case<'_>, draft: DraftId, entry: &EntryOfDraft) -> Verdict {
             }
         }
         Some(RevisionId::Assignment(id)) => {
-            let Some(assignment) = authoring.assignments.get(SEEN, &id) else {
+            let Some(assignment) = tables.head.assignments.get(SEEN, &id) else {
                 return violation(STANDS, said("no such revision"));
             };
             let content = &assignment.content;
@@ -202,7 +202,7 @@ fn named(case: &Case<'_>, draft: DraftId, entry: &EntryOfDraft) -> Verdict {
                     let Some(RevisionId::Fragment(id)) = found else {
                         return violation(STANDS, said("a fragment"));
                     };
-                    let fragment = authoring.fragments.get(SEEN, &id);
+                    let fragment = tables.head.fragments.get(SEEN, &id);
                     if fragment.is_none_or(|fragment| fragment.row.layer != *layer) {
                         return violation(STANDS, said("a fragment's layer"));
                     }
@@ -223,12 +223,12 @@ struct Standing<'a> {
 
 impl Standing<'_> {
     fn of(&self, entry: EntryKind, head: HeadKind, name: &str) -> Option<RevisionId> {
-        let authoring = &self.case.tables.authoring;
+        let tables = self.case.tables;
         let key = (self.draft, entry, name.to_owned());
-        if let Some(entry) = authoring.draft_entries.get(SEEN, &key) {
+        if let Some(entry) = tables.draft.draft_entries.get(SEEN, &key) {
             return entry.revision;
         }
-        let mut heads = authoring.heads.values(SEEN);
+        let mut heads = tables.head.heads.values(SEEN);
         let head = heads.find(|one| {
             one.kind == head && one.row.cluster == self.cluster && one.row.subject == name
         });
@@ -236,7 +236,7 @@ impl Standing<'_> {
     }
 
     fn pin(&self, pin: FragmentRevisionId) -> bool {
-        let fragment = self.case.tables.authoring.fragments.get(SEEN, &pin);
+        let fragment = self.case.tables.head.fragments.get(SEEN, &pin);
         fragment.is_some_and(|fragment| {
             let name = fragment.row.name.as_str();
             let standing = self.of(EntryKind::Fragment, HeadKind::Fragment, name);

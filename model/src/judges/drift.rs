@@ -7,20 +7,21 @@ use std::ops::Bound;
 
 use bronzeward_core::drift::{OpenDrift, Resolution};
 use bronzeward_core::node_observation::Observation;
-use bronzeward_core::plan::Terms;
 use bronzeward_core::problem::Member;
 use bronzeward_engine::ports::store::EntryRow;
 use bronzeward_engine::rows::AppliedRow;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{MachineId, ObservationId};
-use bronzeward_words::{OperationKind, Purpose, TimelineKind};
+use bronzeward_words::{Purpose, TimelineKind};
 
 use super::case::{Case, SEEN};
+use super::plan::{only_records, sends};
 use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
-use crate::store::authoring::Act;
-use crate::store::execution::{Drift, Operation, holds};
+use crate::store::drift::Drift;
+use crate::store::job::{Operation, holds};
+use crate::store::request::Act;
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -62,7 +63,7 @@ fn drift(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
         return Ok(());
     }
     let said = |what: &str| format!("{} of {}: {what}", record.revision.0, record.machine);
-    let all = &case.tables.execution.drifts;
+    let all = &case.tables.drift.drifts;
     let mut of = all.range(SEEN, (record.machine, 0)..=(record.machine, i64::MAX));
     if of.by_ref().filter(|(_, one)| one.closed.is_none()).count() > 1 {
         return violation("one open drift record per machine", said("another is open"));
@@ -71,7 +72,7 @@ fn drift(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
         return Ok(());
     }
     landed(case, record)?;
-    let observations = &case.tables.execution.observations;
+    let observations = &case.tables.node_observation.observations;
     let Some(seen) = observations.get(SEEN, &record.last_observation) else {
         return violation(RECORD, said("no such reading"));
     };
@@ -107,11 +108,11 @@ fn drift(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
 /// A landing after its accounting is its operation's: the machine's latest with an attempt
 /// accounted for by decision, where its artifact is what the machine shows.
 fn landed(case: &Case<'_>, record: &OpenDrift) -> Verdict {
-    let execution = &case.tables.execution;
-    let accounted = execution.accountings.values(SEEN);
+    let tables = case.tables;
+    let accounted = tables.operation.accountings.values(SEEN);
     let of_machine = accounted.filter(|one| one.machine == record.machine);
     let operations = of_machine.filter_map(|one| {
-        let attempt = execution.attempts.get(SEEN, &one.attempt)?;
+        let attempt = tables.operation.attempts.get(SEEN, &one.attempt)?;
         case.operation(attempt.attempt.operation)
     });
     let latest = operations.max_by_key(|operation| operation.seq);
@@ -152,7 +153,7 @@ fn closed(case: &Case<'_>, changed: &Changed<Drift>) -> Verdict {
         _ => None,
     });
     let resolution = match ended {
-        Some(OperationKind::Adopt) => Resolution::Adopted,
+        Some(kind) if only_records(kind) => Resolution::Adopted,
         Some(_) => Resolution::Reverted,
         None => Resolution::Returned,
     };
@@ -176,7 +177,7 @@ fn reverted(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     let binding = row.plan.and_then(|plan| case.binding(plan));
     let bound = binding.filter(|_| ended).and_then(|binding| {
         let record = (binding.machine, binding.drift?.0);
-        case.tables.execution.drifts.get(SEEN, &record)
+        case.tables.drift.drifts.get(SEEN, &record)
     });
     match bound.is_some_and(|bound| bound.closed.is_none()) {
         false => Ok(()),
@@ -203,12 +204,12 @@ fn linked(changed: &Changed<Drift>) -> Verdict {
 }
 
 fn applied(case: &Case<'_>, record: &OpenDrift) -> Option<AppliedRow> {
-    let states = &case.tables.authoring.machine_states;
+    let states = &case.tables.machine.machine_states;
     states.get(SEEN, &record.machine)?.applied
 }
 
 fn superseded(case: &Case<'_>, seen: &Observation) -> bool {
-    let mut all = case.tables.execution.observations.values(SEEN);
+    let mut all = case.tables.node_observation.observations.values(SEEN);
     all.any(|other| {
         other.started.machine == seen.started.machine
             && other.started.basis > seen.started.basis
@@ -225,7 +226,7 @@ fn held(case: &Case<'_>, seen: &Observation) -> bool {
             && holds(&one.row.state)
             && !one.retired
     });
-    let timeline = &case.tables.execution.timelines;
+    let timeline = &case.tables.timeline.timelines;
     let mut since = timeline.range(SEEN, (machine, seen.started.basis.0)..=(machine, i64::MAX));
     holder || since.any(|(_, entry)| entry.kind == TimelineKind::Commitment)
 }
@@ -239,7 +240,7 @@ fn moved(case: &Case<'_>, seen: &Observation) -> bool {
         TimelineKind::OperationState,
     ];
     let machine = seen.started.machine;
-    let timeline = &case.tables.execution.timelines;
+    let timeline = &case.tables.timeline.timelines;
     let mut since = timeline.range(SEEN, (machine, seen.started.basis.0)..=(machine, i64::MAX));
     since.any(|(_, entry)| entry.kind.is_one_of(&MOVES))
 }
@@ -275,7 +276,7 @@ fn failed(case: &Case<'_>, entry: &EntryRow) -> Verdict {
         return Ok(());
     }
     let seen = text(entry, "observation").and_then(|id| ObservationId::parse(id).ok());
-    let seen = seen.and_then(|id| case.tables.execution.observations.get(SEEN, &id));
+    let seen = seen.and_then(|id| case.tables.node_observation.observations.get(SEEN, &id));
     seen.map_or(Ok(()), |seen| left(case, seen, false))
 }
 
@@ -286,13 +287,13 @@ fn refused(case: &Case<'_>, machine: MachineId, entry: &EntryRow) -> Verdict {
         return Ok(());
     };
     let binding = case.binding(plan).filter(|binding| {
-        let applies = !matches!(binding.terms, Terms::Adopt(_));
+        let applies = sends(binding);
         entry.kind == TimelineKind::Refusal && entry.operation.is_none() && applies
     });
     let Some(binding) = binding else {
         return Ok(());
     };
-    let all = case.tables.execution.observations.values(SEEN);
+    let all = case.tables.node_observation.observations.values(SEEN);
     let own = all.filter(|seen| {
         seen.started.machine == machine
             && seen.started.plan == Some(plan)
@@ -309,7 +310,7 @@ fn refused(case: &Case<'_>, machine: MachineId, entry: &EntryRow) -> Verdict {
 /// What a reading leaves of the machine's record, where it speaks of the Applied there is.
 fn left(case: &Case<'_>, seen: &Observation, under_way: bool) -> Verdict {
     let machine = seen.started.machine;
-    let states = &case.tables.authoring.machine_states;
+    let states = &case.tables.machine.machine_states;
     let applied = states.get(SEEN, &machine).and_then(|state| state.applied);
     let compared = applied.filter(|applied| seen.started.baseline == Some(applied.baseline));
     let (Some(applied), Some(digest)) = (compared, seen.digest()) else {
@@ -318,7 +319,7 @@ fn left(case: &Case<'_>, seen: &Observation, under_way: bool) -> Verdict {
     if superseded(case, seen) {
         return Ok(());
     }
-    let drifts = &case.tables.execution.drifts;
+    let drifts = &case.tables.drift.drifts;
     let of = drifts.range(SEEN, (machine, 0)..=(machine, i64::MAX));
     let open = of.filter(|(_, drift)| drift.closed.is_none());
     let open: Vec<ConfigDigest> = open.map(|(_, one)| one.drift.observed_digest).collect();
@@ -340,12 +341,12 @@ fn act(case: &Case<'_>, changed: &Changed<Act>) -> Verdict {
     let Some(after) = &changed.after else {
         return violation("acts are kept", "an act is gone");
     };
-    let authoring = &case.tables.authoring;
-    let Some(place) = authoring.act_order.get(SEEN, &after.row.id) else {
+    let tables = case.tables;
+    let Some(place) = tables.request.act_order.get(SEEN, &after.row.id) else {
         return Ok(());
     };
     let range = (Bound::Unbounded, Bound::Excluded(place.0));
-    let before = authoring.acts.range(SEEN, range).next_back();
+    let before = tables.request.acts.range(SEEN, range).next_back();
     if before.is_some_and(|(_, before)| before.row.at > after.row.at) {
         return violation("acts are timed in their order", format!("{}", after.row.id));
     }

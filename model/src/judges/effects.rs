@@ -6,6 +6,7 @@
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::ports::store::ActRow;
 use bronzeward_engine::rows::{DraftStateRow, MachineRow};
+use bronzeward_words::Review;
 use bronzeward_words::id::{
     ApprovalId, AttemptId, DraftId, Id, IngestionId, MachineId, OperationId, PlanId, PrincipalId,
 };
@@ -13,7 +14,7 @@ use bronzeward_words::id::{
 use super::case::{Case, SEEN, changes_hands};
 use super::{Verdict, violation};
 use crate::change::Change;
-use crate::store::execution::holds;
+use crate::store::job::holds;
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -35,7 +36,7 @@ fn named<K: bronzeward_words::id::Kind>(act: &ActRow) -> Option<Id<K>> {
 fn acted(case: &Case<'_>, act: &ActRow) -> Verdict {
     let machine = |is: fn(&MachineRow) -> bool| {
         let id: Option<MachineId> = named(act);
-        let row = id.and_then(|id| case.tables.authoring.machines.get(SEEN, &id));
+        let row = id.and_then(|id| case.tables.machine.machines.get(SEEN, &id));
         row.is_some_and(is)
     };
     let done = match act.action.as_str() {
@@ -48,28 +49,28 @@ fn acted(case: &Case<'_>, act: &ActRow) -> Verdict {
         }
         "attempt-accounted" => {
             let id: Option<AttemptId> = named(act);
-            id.is_some_and(|id| case.tables.execution.accountings.get(SEEN, &id).is_some())
+            id.is_some_and(|id| case.tables.operation.accountings.get(SEEN, &id).is_some())
         }
         "operation-taken-over" => operation(case, act) == Some("unresolved"),
         "operation-resolved" => operation(case, act) == Some("cancelled"),
         "release-continued" => {
             let id: Option<OperationId> = named(act);
-            let continuations = &case.tables.execution.continuations;
+            let continuations = &case.tables.continuation.continuations;
             id.is_some_and(|id| continuations.get(SEEN, &id).is_some())
         }
-        "ingestion-marked" => review(case, act) == Some("pending"),
-        "ingestion-continued" => review(case, act) == Some("continued"),
+        "ingestion-marked" => review(case, act) == Some(Review::Pending),
+        "ingestion-continued" => review(case, act) == Some(Review::Continued),
         "plan-approved" => approved(case, act),
         "plan-cancelled" => cancelled(case, act),
         "approval-revoked" => revoked(case, act),
         "identity-revoked" => {
             let id: Option<PrincipalId> = named(act);
-            let row = id.and_then(|id| case.tables.authoring.principals.get(SEEN, &id));
+            let row = id.and_then(|id| case.tables.principal.principals.get(SEEN, &id));
             row.is_some_and(|row| row.revoked_at.is_some())
         }
         "draft-discarded" => {
             let id: Option<DraftId> = named(act);
-            let row = id.and_then(|id| case.tables.authoring.drafts.get(SEEN, &id));
+            let row = id.and_then(|id| case.tables.draft.drafts.get(SEEN, &id));
             row.is_some_and(|row| row.state == DraftStateRow::Discarded)
         }
         _ => true,
@@ -85,15 +86,15 @@ fn acted(case: &Case<'_>, act: &ActRow) -> Verdict {
 
 fn operation<'a>(case: &Case<'a>, act: &ActRow) -> Option<&'a str> {
     let id: OperationId = named(act)?;
-    let operation = case.tables.execution.operations.get(SEEN, &id)?;
+    let operation = case.tables.operation.operations.get(SEEN, &id)?;
     Some(&operation.row.state)
 }
 
 /// A continuation counts from its act on: whoever goes on from there does not ask again.
-fn review<'a>(case: &Case<'a>, act: &ActRow) -> Option<&'a str> {
+fn review(case: &Case<'_>, act: &ActRow) -> Option<Review> {
     let id: IngestionId = named(act)?;
-    let claim = case.tables.authoring.claims.get(SEEN, &id)?;
-    claim.review.as_deref()
+    let claim = case.tables.ingestion.claims.get(SEEN, &id)?;
+    claim.review
 }
 
 /// Nobody works on a machine that is written off: what it holds goes to another generation,
@@ -117,7 +118,7 @@ fn taken_from_its_owner(case: &Case<'_>, act: &ActRow) -> bool {
 
 fn approved(case: &Case<'_>, act: &ActRow) -> bool {
     let plan: Option<PlanId> = named(act);
-    let states = &case.tables.execution.plan_states;
+    let states = &case.tables.plan.plan_states;
     let state = plan.and_then(|plan| states.get(SEEN, &plan));
     let approval: Option<ApprovalId> = named(act);
     state.is_some_and(|state| state.state == "approved" && state.approval == approval)
@@ -125,24 +126,24 @@ fn approved(case: &Case<'_>, act: &ActRow) -> bool {
 
 /// The cancellation is recorded, and of a plan that was not committed its state says so.
 fn cancelled(case: &Case<'_>, act: &ActRow) -> bool {
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let plan: Option<PlanId> = named(act);
     plan.is_some_and(|plan| {
-        let state = execution.plan_states.get(SEEN, &plan);
-        execution.cancellations.get(SEEN, &plan).is_some()
+        let state = tables.plan.plan_states.get(SEEN, &plan);
+        tables.plan.cancellations.get(SEEN, &plan).is_some()
             && state.is_some_and(|state| matches!(state.state.as_str(), "cancelled" | "committed"))
     })
 }
 
 /// The revocation is recorded, and no plan goes on as approved by what it takes back.
 fn revoked(case: &Case<'_>, act: &ActRow) -> bool {
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let approval: Option<ApprovalId> = named(act);
     approval.is_some_and(|id| {
-        let record = execution.approvals.get(SEEN, &id);
+        let record = tables.plan.approvals.get(SEEN, &id);
         let plan = record.map(|record| record.approval.plan);
-        let state = plan.and_then(|plan| execution.plan_states.get(SEEN, &plan));
-        execution.approval_revocations.get(SEEN, &id).is_some()
+        let state = plan.and_then(|plan| tables.plan.plan_states.get(SEEN, &plan));
+        tables.plan.approval_revocations.get(SEEN, &id).is_some()
             && state.is_some_and(|state| state.state != "approved" || state.approval != Some(id))
     })
 }

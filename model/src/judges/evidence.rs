@@ -11,7 +11,7 @@ use bronzeward_words::TimelineKind;
 use super::case::{Case, SEEN};
 use super::{Verdict, dispatch, timeline, violation};
 use crate::change::Change;
-use crate::store::execution::AttemptRow;
+use crate::store::operation::AttemptRow;
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -58,9 +58,15 @@ const FRESH: &str = "an attempt rests on fresh evidence";
 fn gathered(case: &Case<'_>, binding: &Binding, row: &AttemptRow) -> Verdict {
     let attempt = &row.attempt;
     let said = |what: &str| format!("{}: {what}", attempt.id);
-    let execution = &case.tables.execution;
-    let seen = execution.observations.get(SEEN, &attempt.evidence);
-    let check = execution.checks.get(SEEN, &(binding.machine, row.check.0));
+    let tables = case.tables;
+    let seen = tables
+        .node_observation
+        .observations
+        .get(SEEN, &attempt.evidence);
+    let check = tables
+        .operation
+        .checks
+        .get(SEEN, &(binding.machine, row.check.0));
     let (Some(seen), Some(check)) = (seen, check.map(|row| &row.check)) else {
         return violation(FRESH, said("no evidence or no check"));
     };
@@ -81,9 +87,13 @@ fn gathered(case: &Case<'_>, binding: &Binding, row: &AttemptRow) -> Verdict {
     if minor.is_none_or(|running| running.contract != binding.renderer.contract) {
         return violation(FRESH, said("another minor"));
     }
-    let mut newer = execution.observations.values(SEEN).filter(|one| {
-        one.started.machine == binding.machine && one.started.basis > seen.started.basis
-    });
+    let mut newer = tables
+        .node_observation
+        .observations
+        .values(SEEN)
+        .filter(|one| {
+            one.started.machine == binding.machine && one.started.basis > seen.started.basis
+        });
     let differs = newer.any(|one| {
         matches!(one.identity_mismatch(&binding.identity), Ok(Some(_)))
             || one.started.assignment != binding.assignment
@@ -138,7 +148,7 @@ fn since(case: &Case<'_>, row: &OperationRow, after: i64, before: i64) -> bool {
     let Some(machine) = row.machine.filter(|_| after < before) else {
         return false;
     };
-    let timeline = &case.tables.execution.timelines;
+    let timeline = &case.tables.timeline.timelines;
     let mut between = timeline.range(SEEN, (machine, after + 1)..(machine, before));
     between.any(|(_, entry)| entry.operation == Some(row.id) && entry.kind.is_one_of(&SINCE))
 }

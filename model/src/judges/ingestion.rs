@@ -5,7 +5,7 @@
 
 use bronzeward_engine::ports::store::ActRow;
 use bronzeward_engine::rows::ClaimRow;
-use bronzeward_words::Staging;
+use bronzeward_words::{Review, Staging};
 
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
@@ -83,7 +83,7 @@ fn live(row: &ClaimRow) -> bool {
 
 /// A claim is of one request, and its times follow the last wait of what made it.
 fn begun(case: &Case<'_>, row: &ClaimRow) -> Verdict {
-    let all = case.tables.authoring.claims.values(SEEN);
+    let all = case.tables.ingestion.claims.values(SEEN);
     let of_key = all.filter(|one| {
         one.idempotency_key.is_some()
             && one.idempotency_key == row.idempotency_key
@@ -110,7 +110,7 @@ fn own(case: &Case<'_>, before: &ClaimRow, after: &ClaimRow) -> Verdict {
     if after.state == "abandoned" {
         return Ok(());
     }
-    if after.state == "released" && after.review.as_deref() == Some("pending") {
+    if after.state == "released" && after.review == Some(Review::Pending) {
         return violation("what waits for its review is not written", format!("{id}"));
     }
     if after.state == "paused" && after.lease_until > case.now {

@@ -24,6 +24,7 @@ mod nodes;
 mod observed;
 mod operations;
 mod places;
+mod plan;
 mod principal;
 mod published;
 mod quiet;
@@ -61,7 +62,7 @@ pub(crate) fn violation<T>(
     })
 }
 
-pub use crate::judges::changes::Moves;
+pub use changes::Moves;
 pub use observed::sometimes::SOMETIMES as OF_OBSERVED;
 pub use sometimes::{NOT_YET, SOMETIMES};
 
@@ -73,8 +74,8 @@ pub struct Judges {
     nodes: nodes::Nodes,
     records: records::Records,
     recovery: recovery::Recovery,
-    authority: crate::judges::principal::Authority,
-    idempotency: crate::judges::request::Idempotency,
+    authority: principal::Authority,
+    idempotency: request::Idempotency,
     dependencies: dependency::Dependencies,
     observed: observed::Observed,
 }
@@ -127,8 +128,8 @@ impl Judges {
                         changes,
                     };
                     self.records.look(&case)?;
-                    crate::judges::ingestion::look(&case)?;
-                    crate::judges::draft::look(&case, &state.house.expected)?;
+                    ingestion::look(&case)?;
+                    draft::look(&case, &state.house.expected)?;
                     self.idempotency.look(&case)?;
                     let entered = self.recovery.entered_at;
                     self.authority.look(&case, &state.house.asked, entered)?;
@@ -136,20 +137,21 @@ impl Judges {
                     disclosure::look(&case)?;
                     references::look(&case, &state.outside.vault)?;
                     self.recovery.look(&case)?;
-                    crate::judges::scope::look(&case)?;
-                    crate::judges::accounting::look(&case)?;
+                    scope::look(&case)?;
+                    accounting::look(&case)?;
                     operations::look(&case)?;
                     dispatch::look(&case)?;
-                    crate::judges::release::look(&case)?;
+                    release::look(&case)?;
                     published::look(&case)?;
                     artifacts::look(&case, &state.outside.vault)?;
                     evidence::look(&case)?;
-                    crate::judges::classification::look(&case)?;
+                    classification::look(&case)?;
                     spelling::look(&case, &state.outside.nodes)?;
-                    crate::judges::adoption::look(&case, &state.outside.nodes)?;
+                    adoption::look(&case, &state.outside.nodes)?;
+                    plan::look(&case)?;
                     control_plane::look(&case)?;
                     delivery::look(&case)?;
-                    crate::judges::drift::look(&case)?;
+                    drift::look(&case)?;
                     self.dependencies.look(&case)?;
                     self.nodes.look(&case)?;
                     places::look(&case)?;
@@ -157,8 +159,8 @@ impl Judges {
                     let seen = &mut state.outside.seen;
                     sometimes::look(&case, seen);
                     observed::sometimes::look(&case, seen);
-                    crate::judges::changes::look(&case, &mut seen.moves);
-                    crate::judges::timeline::look(&case)?;
+                    changes::look(&case, &mut seen.moves);
+                    timeline::look(&case)?;
                 }
             }
         }

@@ -6,11 +6,12 @@ use bronzeward_core::machine::Endpoint;
 use bronzeward_core::operation::attempt::{Attempt, ResponseClass};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::rows::AppliedRow;
+use bronzeward_words::AppliedSource;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{AttemptId, ImportBaseRevisionId, MachineId};
-use bronzeward_words::{AppliedSource, OperationKind};
 
 use super::case::{Case, SEEN};
+use super::plan::only_records;
 use super::spelling::shows;
 use super::{Verdict, violation};
 use crate::change::{Change, Outside};
@@ -168,12 +169,12 @@ impl Nodes {
 
     /// What was read from a machine is something that this machine ran.
     fn imported(&self, case: &Case<'_>, id: ImportBaseRevisionId) -> Verdict {
-        let authoring = &case.tables.authoring;
-        let Some(base) = authoring.import_bases.get(SEEN, &id) else {
+        let tables = case.tables;
+        let Some(base) = tables.head.import_bases.get(SEEN, &id) else {
             return violation("an import base is kept", format!("{id}"));
         };
-        let import = authoring.imports.get(SEEN, &id);
-        let claim = import.and_then(|import| authoring.claims.get(SEEN, &import.claim));
+        let import = tables.head.imports.get(SEEN, &id);
+        let claim = import.and_then(|import| tables.ingestion.claims.get(SEEN, &import.claim));
         let read = claim.is_some_and(|claim| claim.source == "machine");
         let digest = ConfigDigest::from_bytes(base.configuration_digest);
         let ran = self.ran.get(&base.machine);
@@ -188,7 +189,7 @@ impl Nodes {
 
     /// Applied changes on a completion or an adoption, to what it bound and the node held.
     fn applied(&self, case: &Case<'_>, machine: MachineId) -> Verdict {
-        let state = case.tables.authoring.machine_states.get(SEEN, &machine);
+        let state = case.tables.machine.machine_states.get(SEEN, &machine);
         let Some(applied) = state.and_then(|state| state.applied) else {
             return violation("Applied is never taken back", format!("{machine}"));
         };
@@ -207,15 +208,20 @@ impl Nodes {
             return violation("Applied changes on a completion or an adoption", said);
         };
         let digest = ConfigDigest::from_bytes(applied.digest);
-        let apply = operation.row.kind != OperationKind::Adopt;
+        let apply = !only_records(operation.row.kind);
         if apply && (binding.release != applied.release || binding.artifact_digest != digest) {
             let said = format!("{machine}: another release or digest than the plan's");
             return violation("Applied is what the plan bound", said);
         }
         // An adoption rests on a reading at the endpoint that the machine has by then.
-        let execution = &case.tables.execution;
-        let read = execution.adoptions.get(SEEN, &binding.id);
-        let read = read.and_then(|one| execution.observations.get(SEEN, &one.observation));
+        let tables = case.tables;
+        let read = tables.adoption.adoptions.get(SEEN, &binding.id);
+        let read = read.and_then(|one| {
+            tables
+                .node_observation
+                .observations
+                .get(SEEN, &one.observation)
+        });
         let (endpoint, from) = match (apply, read) {
             (false, Some(read)) => (read.started.endpoint, binding.created_at),
             (true, _) | (_, None) => (binding.route, operation.row.created_at),
@@ -247,7 +253,7 @@ fn counted(
         return violation("baselines go up by one", said);
     }
     let operation = case.operation(after.operation);
-    let source = match operation.is_some_and(|one| one.row.kind == OperationKind::Adopt) {
+    let source = match operation.is_some_and(|one| only_records(one.row.kind)) {
         true => AppliedSource::Adoption,
         false => AppliedSource::Operation,
     };

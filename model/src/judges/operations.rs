@@ -6,11 +6,12 @@ use bronzeward_engine::rows::OperationRow;
 use bronzeward_words::OperationKind;
 
 use super::case::Case;
+use super::plan::only_records;
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
 use crate::pg::Relation;
 use crate::server::{CLAIM_LEASE, LEASE};
-use crate::store::execution::{Operation, holds};
+use crate::store::job::{Operation, holds};
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -40,10 +41,7 @@ fn look_at(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     if holds(&after.row.state) && !after.retired {
         holder(case, after)?;
     }
-    if after.row.plan.is_some()
-        && !holds(&after.row.state)
-        && after.row.kind != OperationKind::Adopt
-    {
+    if after.row.plan.is_some() && !holds(&after.row.state) && !only_records(after.row.kind) {
         ended(case, &after.row)?;
     }
     if let Some(plan) = after.row.plan {
@@ -74,8 +72,8 @@ fn begun(case: &Case<'_>, row: &OperationRow) -> Verdict {
     let legal = match row.kind {
         OperationKind::Publish => row.state == "queued",
         OperationKind::Ingest => row.state == "running",
-        OperationKind::ApplyConfig | OperationKind::Action => row.state == "committed",
-        OperationKind::Adopt => row.state == "completed",
+        kind if only_records(kind) => row.state == "completed",
+        _ => row.state == "committed",
     };
     if !legal {
         let said = format!("{} begins {} as {}", row.id, row.kind, row.state);

@@ -2,20 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use bronzeward_core::plan::Terms;
 use bronzeward_core::principal::Subject;
 use bronzeward_core::time::DbTime;
-use bronzeward_engine::ports::store::ActRow;
+use bronzeward_engine::ports::store::{ActRow, ApprovalRecord, PlanRecord};
 use bronzeward_words::SelfApprovalReason;
 use bronzeward_words::id::{PrincipalId, RequestId, TokenId};
 use bronzeward_words::{CallerKind, Role};
 
 use super::case::{Case, SEEN};
+use super::plan::sends;
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
 use crate::server::Asking;
-use crate::store::authoring::TokenOf;
-use crate::store::execution::ApprovalRecord;
+use crate::store::token::TokenOf;
 
 const AUTHOR: &[Role] = &[Role::Author];
 const PUBLISHER: &[Role] = &[Role::Publisher];
@@ -189,7 +188,7 @@ impl Authority {
         let said = || format!("{}", act.principal);
         let own = |one: &&TokenOf| one.token.owner == act.principal;
         let current = |one: &TokenOf| Some(one.token.epoch) == case.epoch();
-        let tokens = &case.tables.authoring.tokens;
+        let tokens = &case.tables.token.tokens;
         let presented = asking.token.and_then(|id| tokens.get(SEEN, &id));
         let presented = presented.filter(own);
         // What a restore took away was there when it was presented.
@@ -247,7 +246,7 @@ fn acted<'a>(
     if !asking.roles.contains(&role) {
         return violation("nobody acts under a role they do not have", said());
     }
-    let principal = case.tables.authoring.principals.get(SEEN, &act.principal);
+    let principal = case.tables.principal.principals.get(SEEN, &act.principal);
     let Some(principal) = principal else {
         return violation("an act is its principal's", said());
     };
@@ -268,11 +267,11 @@ fn acted<'a>(
         return violation("no effect in an epoch that is not expected", said());
     }
     if action == "plan-cancelled" && role == Role::Publisher {
-        let created = |plan: &crate::store::execution::PlanRecord| {
+        let created = |plan: &PlanRecord| {
             let created = plan.binding.created_by.principal == act.principal;
             created && act.subjects.contains(&plan.binding.id.to_string())
         };
-        if !case.tables.execution.plans.values(SEEN).any(created) {
+        if !case.tables.plan.plans.values(SEEN).any(created) {
             return violation("a publisher cancels its own plans", said());
         }
     }
@@ -281,13 +280,13 @@ fn acted<'a>(
 
 /// An identity has one token that is not revoked, and none once it is revoked itself.
 fn unrevoked(case: &Case<'_>, owner: PrincipalId) -> Verdict {
-    let tokens = case.tables.authoring.tokens.values(SEEN);
+    let tokens = case.tables.token.tokens.values(SEEN);
     let tokens = tokens.filter(|one| one.token.owner == owner && one.token.revoked_at.is_none());
     let unrevoked = tokens.count();
     if unrevoked > 1 {
         return violation("an identity has one token", format!("{owner}"));
     }
-    let principal = case.tables.authoring.principals.get(SEEN, &owner);
+    let principal = case.tables.principal.principals.get(SEEN, &owner);
     let revoked = principal.is_some_and(|principal| principal.revoked_at.is_some());
     match revoked && unrevoked > 0 {
         true => violation("a revoked identity has no token", format!("{owner}")),
@@ -312,7 +311,7 @@ fn marked(case: &Case<'_>, record: &ApprovalRecord) -> Verdict {
     {
         return violation("an approval of one's own plan says so", said());
     }
-    let release = case.tables.execution.releases.get(SEEN, &binding.release);
+    let release = case.tables.release.releases.get(SEEN, &binding.release);
     let published = release.is_some_and(|release| release.row.by.principal == approver);
     if published
         != approval
@@ -321,7 +320,7 @@ fn marked(case: &Case<'_>, record: &ApprovalRecord) -> Verdict {
     {
         return violation("an approval of one's own release says so", said());
     }
-    let applies = !matches!(binding.terms, Terms::Adopt(_));
+    let applies = sends(binding);
     match (applies && binding.drift.is_some()) == approval.unseen_overwrite {
         true => Ok(()),
         false => violation("an approval of an unseen overwrite says so", said()),

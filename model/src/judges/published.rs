@@ -32,10 +32,10 @@ pub fn look(case: &Case<'_>) -> Verdict {
 const READ: &str = "a release rests on its own readings";
 
 fn read(case: &Case<'_>, release: ReleaseId, job: OperationId) -> Verdict {
-    let Some(of) = case.tables.execution.releases.get(SEEN, &release) else {
+    let Some(of) = case.tables.release.releases.get(SEEN, &release) else {
         return violation(READ, format!("{release}: no such release"));
     };
-    let covered = case.tables.execution.release_machines.iter(SEEN);
+    let covered = case.tables.release.release_machines.iter(SEEN);
     let mut answered = false;
     for ((_, machine), of) in covered.filter(|((of, _), _)| *of == release) {
         machine_read(
@@ -66,14 +66,14 @@ fn machine_read(
     observed: bool,
 ) -> Verdict {
     let said = |what: &str| format!("{id}: {what}");
-    let Some(machine) = case.tables.authoring.machines.get(SEEN, &id) else {
+    let Some(machine) = case.tables.machine.machines.get(SEEN, &id) else {
         return violation(READ, said("no such machine"));
     };
     let recorded = MachineIdentity {
         key: machine.key.clone(),
         talos_cluster: machine.talos_cluster.clone(),
     };
-    let all = case.tables.execution.observations.values(SEEN);
+    let all = case.tables.node_observation.observations.values(SEEN);
     let of_machine = all.filter(|seen| seen.started.machine == id);
     let mut readings: Vec<&Observation> = of_machine.collect();
     readings.sort_by_key(|seen| seen.started.basis);

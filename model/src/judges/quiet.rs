@@ -1,16 +1,16 @@
 //! The final oracle of a healed world: everything has ended, or waits for a named human act.
 
-use bronzeward_core::plan::Terms;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_engine::rows::MachineRow;
 use bronzeward_words::Staging;
 
 use super::case::{Case, SEEN};
+use super::plan::sends;
 use super::{Verdict, violation};
 use crate::journal::Held;
 use crate::sched::ProcessId;
 use crate::sim::State;
-use crate::store::execution::holds;
+use crate::store::job::holds;
 
 /// Recovery mode never blocks its own exit: somebody works it off, and what keeps
 /// it is a machine that is not what it was recorded as.
@@ -19,7 +19,7 @@ fn recovery(state: &State) -> Verdict {
         return violation("a restore's procedure ends", "servers are kept stopped");
     }
     let tables = &state.db.tables;
-    let installation = tables.authoring.installation.get(SEEN, &());
+    let installation = tables.request.installation.get(SEEN, &());
     if !installation.is_some_and(|row| row.recovery_mode) {
         return Ok(());
     }
@@ -28,11 +28,11 @@ fn recovery(state: &State) -> Verdict {
         machine.scope != ScopeState::Retired
             && node.is_none_or(|node| node.machine != Some(machine.id))
     };
-    let mut machines = tables.authoring.machines.values(SEEN);
+    let mut machines = tables.machine.machines.values(SEEN);
     match machines.any(strange) {
         true => Ok(()),
         false => {
-            let scopes = tables.authoring.machines.values(SEEN);
+            let scopes = tables.machine.machines.values(SEEN);
             let scopes: Vec<&str> = scopes.map(|row| row.scope.as_str()).collect();
             violation("recovery mode can be left", format!("{scopes:?}"))
         }
@@ -74,11 +74,11 @@ pub fn look(state: &State) -> Verdict {
         // Without an attempt it waits for a gate to open or to be resolved, with one for its
         // accounting, or for a node that shows neither state.
         let frozen = row.machine.is_some_and(|machine| {
-            let machine = state.db.tables.authoring.machines.get(SEEN, &machine);
+            let machine = state.db.tables.machine.machines.get(SEEN, &machine);
             machine.is_some_and(|machine| machine.frozen)
         });
         let drifted = row.machine.is_some_and(|machine| {
-            let drifts = &state.db.tables.execution.drifts;
+            let drifts = &state.db.tables.drift.drifts;
             let mut of = drifts.range(SEEN, (machine, 0)..=(machine, i64::MAX));
             of.any(|(_, drift)| drift.closed.is_none())
         });
@@ -91,9 +91,7 @@ pub fn look(state: &State) -> Verdict {
                     .and_then(|machine| crate::furniture::in_force(state, machine));
                 // What somebody else brought there completes nothing that was never sent.
                 let own = !attempts.is_empty() && now == Some(binding.artifact_digest);
-                !matches!(binding.terms, Terms::Adopt(_))
-                    && now != Some(binding.pre_dispatch_digest)
-                    && !own
+                sends(binding) && now != Some(binding.pre_dispatch_digest) && !own
             });
         if !(unaccounted || frozen || drifted || strange) {
             let said = format!("{} after {} attempts", row.id, attempts.len());
@@ -101,7 +99,7 @@ pub fn look(state: &State) -> Verdict {
         }
     }
     recovery(state)?;
-    let claims = state.db.tables.authoring.claims.values(SEEN);
+    let claims = state.db.tables.ingestion.claims.values(SEEN);
     for claim in claims {
         if claim.state == "held" && claim.mode == Staging::Transient {
             return violation("a lapsed claim is swept", format!("{}", claim.id));

@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use bronzeward_core::plan::Terms;
 use bronzeward_engine::rows::PlanStateRow;
 use bronzeward_words::TimelineKind;
 use bronzeward_words::id::MachineId;
 
 use super::case::{Case, SEEN};
+use super::plan::sends;
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
 use crate::pg::Tables;
@@ -51,7 +51,7 @@ impl Records {
                 Change::Approval(changed) => {
                     if let Some(after) = &changed.after {
                         let approver = after.approval.approver.principal;
-                        let row = case.tables.authoring.principals.get(SEEN, &approver);
+                        let row = case.tables.principal.principals.get(SEEN, &approver);
                         if row.is_none_or(|row| row.revoked_at.is_some()) {
                             let said = format!("{}", after.approval.id);
                             return violation("a revoked identity approves nothing", said);
@@ -69,15 +69,15 @@ impl Records {
 
     /// The database is an earlier one: places and revisions are given out again.
     pub fn restored(&mut self, tables: &Tables) {
-        let machines = tables.authoring.machines.values(SEEN);
+        let machines = tables.machine.machines.values(SEEN);
         self.timelines = machines.map(|row| (row.id, row.timeline.0)).collect();
-        let last = tables.authoring.acts.iter(SEEN).next_back();
+        let last = tables.request.acts.iter(SEEN).next_back();
         self.acts = last.map_or(0, |(place, _)| *place);
     }
 
     /// Acts become visible in the order of their places.
     fn act(&mut self, case: &Case<'_>) -> Verdict {
-        let last = case.tables.authoring.acts.iter(SEEN).next_back();
+        let last = case.tables.request.acts.iter(SEEN).next_back();
         let Some((place, _)) = last else {
             return Ok(());
         };
@@ -136,21 +136,22 @@ fn revoked(case: &Case<'_>, changed: &Changed<PlanStateRow>) -> Verdict {
     if after.state != "revoked" {
         return Ok(());
     }
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let approval = before.approval;
-    let approval = approval.and_then(|id| execution.approvals.get(SEEN, &id));
+    let approval = approval.and_then(|id| tables.plan.approvals.get(SEEN, &id));
     let gone = approval.is_some_and(|record| {
         let (id, approver) = (record.approval.id, record.approval.approver.principal);
-        let row = case.tables.authoring.principals.get(SEEN, &approver);
-        execution.approval_revocations.get(SEEN, &id).is_some()
+        let row = case.tables.principal.principals.get(SEEN, &approver);
+        tables.plan.approval_revocations.get(SEEN, &id).is_some()
             || row.is_some_and(|row| row.revoked_at.is_some())
     });
     let refused = case.binding(after.plan).is_some_and(|binding| {
         let machine = binding.machine;
-        let mut entries = execution
+        let mut entries = tables
+            .timeline
             .timelines
             .range(SEEN, (machine, 0)..=(machine, i64::MAX));
-        matches!(binding.terms, Terms::Adopt(_))
+        !sends(binding)
             && entries.any(|(_, entry)| {
                 entry.kind == TimelineKind::Refusal && entry.plan == Some(after.plan)
             })

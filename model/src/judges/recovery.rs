@@ -18,7 +18,7 @@ use crate::change::{Answered, Change, Changed};
 use crate::people::hand::ENTRY;
 use crate::pg::Tables;
 use crate::sched::ProcessId;
-use crate::store::execution::holds;
+use crate::store::job::holds;
 
 #[derive(Clone, Debug, Default)]
 pub struct Recovery {
@@ -112,7 +112,7 @@ impl Recovery {
         if self.orphans.is_empty() {
             return Ok(());
         }
-        let of_revision = tables.authoring.references.values(SEEN);
+        let of_revision = tables.head.references.values(SEEN);
         let mut rows = of_revision.flat_map(|of| of.rows.values());
         match rows.find(|row| self.orphans.contains(&row.kept.generation)) {
             None => Ok(()),
@@ -248,7 +248,7 @@ fn entered(case: &Case<'_>, after: &Installation) -> Verdict {
     if !after.recovery_mode {
         return violation("an entry sets recovery mode", format!("{}", after.epoch));
     }
-    for machine in case.tables.authoring.machines.values(SEEN) {
+    for machine in case.tables.machine.machines.values(SEEN) {
         let closed = matches!(
             machine.scope,
             ScopeState::PreRestoreUnaccounted | ScopeState::Retired
@@ -257,7 +257,7 @@ fn entered(case: &Case<'_>, after: &Installation) -> Verdict {
             return violation("an entry closes every scope", format!("{}", machine.id));
         }
     }
-    for claim in case.tables.authoring.claims.values(SEEN) {
+    for claim in case.tables.ingestion.claims.values(SEEN) {
         if !matches!(claim.state.as_str(), "released" | "abandoned") {
             return violation("an entry ends every claim", format!("{}", claim.id));
         }
@@ -289,7 +289,7 @@ fn left(case: &Case<'_>, after: &Installation) -> Verdict {
             before.entry(row.id).or_insert(row.scope);
         }
     }
-    for machine in case.tables.authoring.machines.values(SEEN) {
+    for machine in case.tables.machine.machines.values(SEEN) {
         let was = before.get(&machine.id).copied().unwrap_or(machine.scope);
         let done = match was {
             ScopeState::Released { epoch } => epoch == after.epoch,

@@ -9,7 +9,7 @@ use bronzeward_words::id::{ImportBaseRevisionId, MachineId, ReleaseId};
 use super::case::{Case, SEEN};
 use super::{Verdict, violation};
 use crate::change::Change;
-use crate::store::execution::{MachineOfRelease, Release};
+use crate::store::release::{MachineOfRelease, Release};
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -27,12 +27,12 @@ pub fn look(case: &Case<'_>) -> Verdict {
 
 /// Every source the release used is its head's current revision as the commit leaves it.
 fn sources(case: &Case<'_>, release: ReleaseId) -> Verdict {
-    let sources = case.tables.execution.release_sources.iter(SEEN);
+    let sources = case.tables.release.release_sources.iter(SEEN);
     for ((of, head), source) in sources {
         if *of != release {
             continue;
         }
-        let current = case.tables.authoring.heads.get(SEEN, head);
+        let current = case.tables.head.heads.get(SEEN, head);
         let stands = current.is_some_and(|head| {
             head.row.revision == source.revision && head.row.etag.revision == source.head_revision
         });
@@ -48,13 +48,13 @@ fn sources(case: &Case<'_>, release: ReleaseId) -> Verdict {
 /// included, each on that base, and is Desired of each.
 fn machines(case: &Case<'_>, release: &Release) -> Verdict {
     let (id, cluster) = (release.row.id, release.row.cluster);
-    let authoring = &case.tables.authoring;
+    let tables = case.tables;
     let left_out = |id| release.left_out.iter().any(|out| out.machine == id);
-    let rows = authoring.machines.values(SEEN);
+    let rows = tables.machine.machines.values(SEEN);
     for machine in rows.filter(|row| row.cluster == cluster && row.scope != ScopeState::Retired) {
         let covered = case
             .tables
-            .execution
+            .release
             .release_machines
             .get(SEEN, &(id, machine.id));
         match (covered, base(case, release, machine.id)) {
@@ -76,11 +76,11 @@ fn machines(case: &Case<'_>, release: &Release) -> Verdict {
     }
     for of in covered(case, id) {
         let machine = of.new.machine;
-        let state = authoring.machine_states.get(SEEN, &machine);
+        let state = tables.machine.machine_states.get(SEEN, &machine);
         if state.and_then(|state| state.desired) != Some(id) {
             return violation("a release is Desired of its machines", format!("{machine}"));
         }
-        let row = authoring.machines.get(SEEN, &machine);
+        let row = tables.machine.machines.get(SEEN, &machine);
         if row.is_none_or(|row| row.cluster != cluster) {
             return violation("a release covers its own cluster", format!("{machine}"));
         }
@@ -89,31 +89,31 @@ fn machines(case: &Case<'_>, release: &Release) -> Verdict {
 }
 
 fn covered<'a>(case: &'a Case<'_>, id: ReleaseId) -> impl Iterator<Item = &'a MachineOfRelease> {
-    let all = case.tables.execution.release_machines.values(SEEN);
+    let all = case.tables.release.release_machines.values(SEEN);
     all.filter(move |of| of.release == id)
 }
 
 /// A machine's import base: the draft's, or its Applied release's.
 fn base(case: &Case<'_>, release: &Release, machine: MachineId) -> Option<ImportBaseRevisionId> {
-    let authoring = &case.tables.authoring;
+    let tables = case.tables;
     let key = (
         release.row.draft,
         EntryKind::ImportBase,
         machine.to_string(),
     );
-    let entry = authoring.draft_entries.get(SEEN, &key);
+    let entry = tables.draft.draft_entries.get(SEEN, &key);
     if let Some(RevisionId::ImportBase(base)) = entry.and_then(|entry| entry.revision) {
         return Some(base);
     }
-    let applied = authoring.machine_states.get(SEEN, &machine)?.applied?;
+    let applied = tables.machine.machine_states.get(SEEN, &machine)?.applied?;
     let key = (applied.release, machine);
-    let of = case.tables.execution.release_machines.get(SEEN, &key)?;
+    let of = case.tables.release.release_machines.get(SEEN, &key)?;
     Some(of.new.import_base)
 }
 
 /// A draft revision has one release.
 fn once(case: &Case<'_>, release: &Release) -> Verdict {
-    let all = case.tables.execution.releases.values(SEEN);
+    let all = case.tables.release.releases.values(SEEN);
     let same = all.filter(|one| {
         (one.row.draft, one.row.draft_revision) == (release.row.draft, release.row.draft_revision)
     });
@@ -133,7 +133,7 @@ fn dependencies(case: &Case<'_>, release: &Release) -> Verdict {
     let records = covered(case, release.row.id).flat_map(|of| &of.new.reproduction);
     for record in records {
         let on = &record.dependency;
-        let statuses = case.tables.execution.statuses.values(SEEN);
+        let statuses = case.tables.dependency.statuses.values(SEEN);
         let of_version = statuses.filter(|row| {
             row.dependency.object == on.object && row.dependency.version == on.version
         });

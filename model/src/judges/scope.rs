@@ -16,7 +16,7 @@ use super::{Verdict, violation};
 use crate::change::{Change, Changed};
 use crate::judges::accounting::bracketed;
 use crate::server::PLANS;
-use crate::store::execution::holds;
+use crate::store::job::holds;
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -74,7 +74,7 @@ fn moved(case: &Case<'_>, changed: &Changed<MachineRow>) -> Verdict {
         return violation("machines are kept", "a machine is gone");
     };
     let Some(before) = &changed.before else {
-        let recovering = case.tables.authoring.installation.get(SEEN, &());
+        let recovering = case.tables.request.installation.get(SEEN, &());
         let first = match recovering.is_some_and(|row| row.recovery_mode) {
             true => ScopeState::PreRestoreUnaccounted,
             false => ScopeState::Normal,
@@ -126,9 +126,10 @@ fn holder(case: &Case<'_>, of: MachineId) -> bool {
 /// The settle of what the restore erased: from the stop, the longest deadline and the floor.
 fn accounted(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     const WORDS: &str = "a scope is accounted for once its requests have settled";
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let of = machine.id;
-    let rows = execution
+    let rows = tables
+        .recovery
         .scope_accountings
         .range(SEEN, (of, 0)..=(of, i64::MAX));
     let ours = acts(case);
@@ -137,7 +138,7 @@ fn accounted(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     };
     let entry = case
         .epoch()
-        .and_then(|epoch| execution.entries.get(SEEN, &epoch));
+        .and_then(|epoch| tables.recovery.entries.get(SEEN, &epoch));
     let Some(entry) = entry else {
         return violation(WORDS, format!("{of}: without an entry"));
     };
@@ -181,9 +182,10 @@ fn is(machine: &MachineRow, identity: &NodeIdentity) -> bool {
 fn marked(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     const WORDS: &str = "a mark says what its observation shows";
     let of = machine.id;
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let ours = acts(case);
-    let mut rows = execution
+    let mut rows = tables
+        .recovery
         .scope_marks
         .range(SEEN, (of, 0)..=(of, i64::MAX))
         .rev();
@@ -200,14 +202,19 @@ fn marked(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     if machine.scope != ScopeState::Ready {
         return Ok(());
     }
-    let Some(seen) = execution.observations.get(SEEN, &mark.observation) else {
+    let Some(seen) = tables
+        .node_observation
+        .observations
+        .get(SEEN, &mark.observation)
+    else {
         return violation(WORDS, format!("{of}: no observation"));
     };
     let said = |what: &str| format!("{of} is ready: {what}");
     if seen.started.purpose != Purpose::Restoration || seen.started.machine != of {
         return violation(WORDS, said("another purpose or machine"));
     }
-    let accounted = execution
+    let accounted = tables
+        .recovery
         .scope_accountings
         .range(SEEN, (of, 0)..=(of, i64::MAX));
     let mut accounted = accounted.filter(|(_, row)| Some(row.decided.epoch) == case.epoch());
@@ -218,13 +225,13 @@ fn marked(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     if basis <= *at {
         return violation(WORDS, said("observed before the accounting"));
     }
-    let timeline = &execution.timelines;
+    let timeline = &tables.timeline.timelines;
     let mut since = timeline.range(SEEN, (of, basis + 1)..=(of, i64::MAX));
     let moves = [TimelineKind::Commitment, TimelineKind::OperationState];
     if since.any(|(_, entry)| entry.kind.is_one_of(&moves)) {
         return violation(WORDS, said("an operation moved since"));
     }
-    let others = execution.observations.values(SEEN);
+    let others = tables.node_observation.observations.values(SEEN);
     let mut later = others.filter(|one| one.started.machine == of && one.started.basis.0 >= basis);
     let another = |one: &Observation| {
         let identity = one.values.identity.value();
@@ -233,7 +240,7 @@ fn marked(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     if seen.values.identity.value().is_none() || later.any(another) {
         return violation(WORDS, said("its identity"));
     }
-    let state = case.tables.authoring.machine_states.get(SEEN, &of);
+    let state = case.tables.machine.machine_states.get(SEEN, &of);
     if state.and_then(|state| state.desired) != mark.desired {
         return violation(WORDS, said("another Desired"));
     }
@@ -246,21 +253,25 @@ fn marked(case: &Case<'_>, machine: &MachineRow) -> Verdict {
 fn released(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     const WORDS: &str = "a scope is released on its latest mark";
     let of = machine.id;
-    let execution = &case.tables.execution;
+    let tables = case.tables;
     let current = case.epoch();
-    let releases = execution
+    let releases = tables
+        .recovery
         .scope_releases
         .range(SEEN, (of, 0)..=(of, i64::MAX));
     let ours = acts(case);
     let mut releases = releases
         .rev()
         .filter(|(_, row)| ours.contains(&row.decided.act));
-    let marks = execution.scope_marks.range(SEEN, (of, 0)..=(of, i64::MAX));
+    let marks = tables
+        .recovery
+        .scope_marks
+        .range(SEEN, (of, 0)..=(of, i64::MAX));
     let mut marks = marks.filter(|(_, mark)| Some(mark.decided.epoch) == current);
     let (Some((_, release)), Some(((_, at), mark))) = (releases.next(), marks.next_back()) else {
         return violation(WORDS, format!("{of}: without either"));
     };
-    let state = case.tables.authoring.machine_states.get(SEEN, &of);
+    let state = case.tables.machine.machine_states.get(SEEN, &of);
     let desired = state.and_then(|state| state.desired);
     let good = release.mark.0 == *at
         && mark.marked.to == ScopeState::Ready
@@ -276,11 +287,11 @@ fn released(case: &Case<'_>, machine: &MachineRow) -> Verdict {
 fn retired(case: &Case<'_>, machine: &MachineRow) -> Verdict {
     const WORDS: &str = "a machine that answers is not written off";
     let of = machine.id;
-    let execution = &case.tables.execution;
-    if execution.decommissions.get(SEEN, &of).is_none() {
+    let tables = case.tables;
+    if tables.recovery.decommissions.get(SEEN, &of).is_none() {
         return legal(machine, false, machine.scope);
     }
-    let seen = execution.observations.values(SEEN);
+    let seen = tables.node_observation.observations.values(SEEN);
     let seen = seen.filter(|one| one.started.machine == of);
     let last = seen.max_by_key(|one| one.started.basis);
     let its = |seen: &NodeIdentity| is(machine, seen);

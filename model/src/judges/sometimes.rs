@@ -9,7 +9,8 @@ use super::timeline;
 use crate::change::{Change, Outside};
 use crate::pg::Tables;
 use crate::ports::Seen;
-use crate::store::execution::{Drift, holds};
+use crate::store::drift::Drift;
+use crate::store::job::holds;
 
 /// Every property, by its words.
 pub const SOMETIMES: &[&str] = &[
@@ -106,9 +107,9 @@ pub fn outside(tables: &Tables, event: &Outside, seen: &mut Seen) {
             attempt: Some(attempt),
             ..
         } => {
-            let attempt = tables.execution.attempts.get(SEEN, attempt);
+            let attempt = tables.operation.attempts.get(SEEN, attempt);
             let operation = attempt.map(|row| row.attempt.operation);
-            let operation = operation.and_then(|id| tables.execution.operations.get(SEEN, &id));
+            let operation = operation.and_then(|id| tables.operation.operations.get(SEEN, &id));
             if operation.is_some_and(|one| !holds(&one.row.state)) {
                 seen.show("a late landing after its operation ended");
             }
@@ -204,7 +205,7 @@ pub fn look(case: &Case<'_>, seen: &mut Seen) {
                         let entry = changed.after.as_deref();
                         let gate =
                             entry.is_some_and(|entry| timeline::refused_by(entry, "gate-open"));
-                        let machine = case.tables.authoring.machines.get(SEEN, of);
+                        let machine = case.tables.machine.machines.get(SEEN, of);
                         if gate && machine.is_some_and(|machine| machine.frozen) {
                             seen.show("a freeze that refused a dispatch");
                         }

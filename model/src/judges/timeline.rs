@@ -11,9 +11,11 @@ use bronzeward_words::id::{MachineId, PrincipalId};
 use bronzeward_words::{OperationKind, TimelineKind};
 
 use super::case::{Case, SEEN, changes_hands};
+use super::plan::only_records;
 use super::{Verdict, violation};
 use crate::change::{Change, Changed};
-use crate::store::execution::{Drift, Operation, holds};
+use crate::store::drift::Drift;
+use crate::store::job::{Operation, holds};
 
 pub fn look(case: &Case<'_>) -> Verdict {
     for change in case.changes {
@@ -133,9 +135,9 @@ fn operation(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
     };
     let own = |entry: &EntryRow| entry.operation == Some(after.id);
     if before.is_none() {
-        let kind = match after.kind {
-            OperationKind::Adopt => TimelineKind::AdoptionRecord,
-            _ => TimelineKind::Commitment,
+        let kind = match only_records(after.kind) {
+            true => TimelineKind::AdoptionRecord,
+            false => TimelineKind::Commitment,
         };
         told(case, of, kind, own)?;
     }
@@ -160,7 +162,7 @@ fn operation(case: &Case<'_>, changed: &Changed<Operation>) -> Verdict {
 
 /// A job that ends has its terminal event as its last.
 fn job_ended(case: &Case<'_>, job: bronzeward_words::id::OperationId, state: &str) -> Verdict {
-    let events = &case.tables.execution.events;
+    let events = &case.tables.timeline.events;
     let last = events.range(SEEN, (job, 0)..=(job, i64::MAX)).next_back();
     match last.is_some_and(|(_, event)| event.kind.as_str() == state) {
         true => Ok(()),
@@ -232,7 +234,7 @@ fn acted(case: &Case<'_>, act: &ActRow) -> Verdict {
         "identity-revoked" => return identity_revoked(case, act),
         _ => return Ok(()),
     };
-    let machines = case.tables.authoring.machines.values(SEEN);
+    let machines = case.tables.machine.machines.values(SEEN);
     let mut named = machines.filter(|row| act.subjects.contains(&row.id.to_string()));
     match named.next() {
         Some(machine) => told(case, machine.id, kind, |entry| entry.act == Some(act.id)),
@@ -250,10 +252,10 @@ fn identity_revoked(case: &Case<'_>, act: &ActRow) -> Verdict {
     let Some(identity) = act.subjects.iter().find_map(named) else {
         return Ok(());
     };
-    let execution = &case.tables.execution;
-    for record in execution.approvals.values(SEEN) {
+    let tables = case.tables;
+    for record in tables.plan.approvals.values(SEEN) {
         let approval = &record.approval;
-        let state = execution.plan_states.get(SEEN, &approval.plan);
+        let state = tables.plan.plan_states.get(SEEN, &approval.plan);
         let (Some(state), Some(binding)) = (state, case.binding(approval.plan)) else {
             continue;
         };

@@ -69,14 +69,13 @@ async fn look(sim: &Arc<Sim>) -> Result<(), StoreError> {
 fn rows(tables: &Tables) -> Vec<(Relation, u128)> {
     let seen = Eye::COMMITTED;
     let mut rows = vec![(Relation::Installation, 0)];
-    let authoring = &tables.authoring;
-    let machines = authoring.machines.iter(seen);
+    let machines = tables.machine.machines.iter(seen);
     rows.extend(machines.map(|(id, _)| (Relation::Machine, id.bits())));
-    let principals = authoring.principals.iter(seen);
+    let principals = tables.principal.principals.iter(seen);
     rows.extend(principals.map(|(id, _)| (Relation::Principal, id.bits())));
-    let drafts = authoring.drafts.iter(seen);
+    let drafts = tables.draft.drafts.iter(seen);
     rows.extend(drafts.map(|(id, _)| (Relation::Draft, id.bits())));
-    let operations = tables.execution.operations.iter(seen);
+    let operations = tables.operation.operations.iter(seen);
     rows.extend(operations.map(|(id, _)| (Relation::Operation, id.bits())));
     rows
 }

@@ -56,7 +56,7 @@ impl Hand {
         let name = self.person.name;
         let (known, lacks) = {
             let state = self.sim.state();
-            let authoring = &state.db.tables.authoring;
+            let tables = &state.db.tables;
             let epoch = View(&state.db.tables)
                 .installation()
                 .map(|(epoch, _)| epoch);
@@ -64,10 +64,10 @@ impl Hand {
             let id = text
                 .and_then(|text| TokenText::parse(text))
                 .map(|text| text.id());
-            let token = id.and_then(|id| authoring.tokens.get(Eye::COMMITTED, &id));
+            let token = id.and_then(|id| tables.token.tokens.get(Eye::COMMITTED, &id));
             let good = token
                 .is_some_and(|of| Some(of.token.epoch) == epoch && of.token.revoked_at.is_none());
-            let mut principals = authoring.principals.values(Eye::COMMITTED);
+            let mut principals = tables.principal.principals.values(Eye::COMMITTED);
             let own = principals.find(
                 |row| matches!(&row.subject, Subject::Service { name: its, .. } if its == name),
             );

@@ -21,7 +21,7 @@ use bronzeward_words::id::{
 };
 
 use crate::pg::{Eye, Tables};
-use crate::store::execution::holds;
+use crate::store::job::holds;
 
 const SEEN: Eye = Eye::COMMITTED;
 
@@ -50,12 +50,12 @@ pub struct DraftSeen {
 
 impl View<'_> {
     pub fn clusters(&self) -> Vec<ClusterId> {
-        let clusters = self.0.authoring.clusters.iter(SEEN);
+        let clusters = self.0.machine.clusters.iter(SEEN);
         clusters.map(|(id, _)| *id).collect()
     }
 
     pub fn machines(&self) -> Vec<MachineSeen> {
-        let machines = self.0.authoring.machines.values(SEEN);
+        let machines = self.0.machine.machines.values(SEEN);
         machines
             .map(|row| MachineSeen {
                 id: row.id,
@@ -63,7 +63,7 @@ impl View<'_> {
                 frozen: row.frozen,
                 state: self
                     .0
-                    .authoring
+                    .machine
                     .machine_states
                     .get(SEEN, &row.id)
                     .cloned()
@@ -74,7 +74,7 @@ impl View<'_> {
 
     /// The epoch, and whether recovery mode is in effect.
     pub fn installation(&self) -> Option<(EpochId, bool)> {
-        let row = self.0.authoring.installation.get(SEEN, &());
+        let row = self.0.request.installation.get(SEEN, &());
         row.map(|row| (row.epoch, row.recovery_mode))
     }
 
@@ -83,7 +83,7 @@ impl View<'_> {
     }
 
     pub fn open_drafts(&self) -> Vec<DraftSeen> {
-        let drafts = self.0.authoring.drafts.values(SEEN);
+        let drafts = self.0.draft.drafts.values(SEEN);
         drafts
             .filter(|row| row.state == DraftStateRow::Open)
             .map(|row| DraftSeen {
@@ -95,7 +95,7 @@ impl View<'_> {
     }
 
     pub fn draft(&self, id: DraftId) -> Option<DraftSeen> {
-        let row = self.0.authoring.drafts.get(SEEN, &id)?;
+        let row = self.0.draft.drafts.get(SEEN, &id)?;
         Some(DraftSeen {
             id,
             cluster: row.cluster,
@@ -104,13 +104,13 @@ impl View<'_> {
     }
 
     pub fn entries(&self, draft: DraftId) -> usize {
-        let entries = self.0.authoring.draft_entries.iter(SEEN);
+        let entries = self.0.draft.draft_entries.iter(SEEN);
         entries.filter(|((of, _, _), _)| *of == draft).count()
     }
 
     /// Ingestions that have not ended.
     pub fn live_ingestions(&self) -> Vec<IngestionId> {
-        let claims = self.0.authoring.claims.values(SEEN);
+        let claims = self.0.ingestion.claims.values(SEEN);
         claims
             .filter(|row| !matches!(row.state.as_str(), "released" | "abandoned"))
             .map(|row| row.id)
@@ -119,14 +119,14 @@ impl View<'_> {
 
     /// Those of them that wait for their review.
     pub fn paused_ingestions(&self) -> Vec<IngestionId> {
-        let claims = self.0.authoring.claims.values(SEEN);
+        let claims = self.0.ingestion.claims.values(SEEN);
         let paused = claims.filter(|row| row.state == "paused");
         paused.map(|row| row.id).collect()
     }
 
     /// Those of them that an owner was working on until its lease lapsed.
     pub fn lapsed_ingestions(&self, now: DbTime) -> Vec<IngestionId> {
-        let claims = &self.0.authoring.claims;
+        let claims = &self.0.ingestion.claims;
         let mut live = self.live_ingestions();
         live.retain(|id| {
             let row = claims.get(SEEN, id);
@@ -137,13 +137,14 @@ impl View<'_> {
 
     /// Approvals that nobody has revoked, of plans that may still be carried out.
     pub fn approvals(&self) -> Vec<ApprovalId> {
-        let execution = &self.0.execution;
-        let approvals = execution.approvals.values(SEEN);
+        let tables = self.0;
+        let approvals = tables.plan.approvals.values(SEEN);
         let approvals = approvals.map(|record| &record.approval).filter(|approval| {
-            let state = execution.plan_states.get(SEEN, &approval.plan);
+            let state = tables.plan.plan_states.get(SEEN, &approval.plan);
             let live =
                 state.is_some_and(|row| matches!(row.state.as_str(), "approved" | "committed"));
-            live && execution
+            live && tables
+                .plan
                 .approval_revocations
                 .get(SEEN, &approval.id)
                 .is_none()
@@ -152,20 +153,20 @@ impl View<'_> {
     }
 
     pub fn operation(&self, id: OperationId) -> Option<&OperationRow> {
-        let found = self.0.execution.operations.get(SEEN, &id)?;
+        let found = self.0.operation.operations.get(SEEN, &id)?;
         Some(&found.row)
     }
 
     /// Whether a drift record of the machine is open.
     pub fn drifted(&self, machine: MachineId) -> bool {
-        let drifts = &self.0.execution.drifts;
+        let drifts = &self.0.drift.drifts;
         let mut of = drifts.range(SEEN, (machine, 0)..=(machine, i64::MAX));
         of.any(|(_, drift)| drift.closed.is_none())
     }
 
     /// Every machine's scope.
     pub fn scopes(&self) -> Vec<(MachineId, ScopeState)> {
-        let machines = self.0.authoring.machines.values(SEEN);
+        let machines = self.0.machine.machines.values(SEEN);
         machines.map(|row| (row.id, row.scope)).collect()
     }
 
@@ -179,13 +180,13 @@ impl View<'_> {
 
     /// When the instances from before this epoch's entry had stopped, as it was stated.
     pub fn stopped_at(&self, epoch: EpochId) -> Option<DbTime> {
-        let entry = self.0.execution.entries.get(SEEN, &epoch)?;
+        let entry = self.0.recovery.entries.get(SEEN, &epoch)?;
         Some(entry.0.request.stopped_at)
     }
 
     /// A machine's recovery observations that read it, the earliest first.
     pub fn recovery_observations(&self, machine: MachineId) -> Vec<Looked> {
-        let seen = self.0.execution.observations.values(SEEN);
+        let seen = self.0.node_observation.observations.values(SEEN);
         let mut seen: Vec<&Observation> = seen
             .filter(|seen| {
                 let started = &seen.started;
@@ -203,7 +204,7 @@ impl View<'_> {
     }
 
     pub fn releases(&self) -> Vec<(ReleaseId, ClusterId)> {
-        let releases = self.0.execution.releases.values(SEEN);
+        let releases = self.0.release.releases.values(SEEN);
         releases
             .map(|release| (release.row.id, release.row.cluster))
             .collect()
@@ -211,11 +212,11 @@ impl View<'_> {
 
     /// Plans in one of these stored states.
     pub fn plans_in(&self, states: &[&str]) -> Vec<(PlanId, MachineId)> {
-        let plans = self.0.execution.plan_states.values(SEEN);
+        let plans = self.0.plan.plan_states.values(SEEN);
         plans
             .filter(|row| states.contains(&row.state.as_str()))
             .filter_map(|row| {
-                let plan = self.0.execution.plans.get(SEEN, &row.plan)?;
+                let plan = self.0.plan.plans.get(SEEN, &row.plan)?;
                 Some((row.plan, plan.binding.machine))
             })
             .collect()
@@ -223,7 +224,7 @@ impl View<'_> {
 
     /// Plans' operations that have not ended.
     pub fn open_operations(&self) -> Vec<(OperationId, Generation, MachineId)> {
-        let operations = self.0.execution.operations.values(SEEN);
+        let operations = self.0.operation.operations.values(SEEN);
         operations
             .map(|operation| &operation.row)
             .filter(|row| row.plan.is_some() && holds(&row.state))
@@ -237,15 +238,21 @@ impl View<'_> {
     /// Operations that failed, each with its release: those that nobody let it go on after, or
     /// any.
     pub fn failures(&self, any: bool) -> Vec<(ReleaseId, OperationId)> {
-        let execution = &self.0.execution;
-        let operations = execution.operations.values(SEEN).map(|one| &one.row);
+        let tables = self.0;
+        let operations = tables.operation.operations.values(SEEN).map(|one| &one.row);
         let failed = operations.filter(|row| {
             let failed = matches!(row.state.as_str(), "failed" | "rejected");
-            failed && (any || execution.continuations.get(SEEN, &row.id).is_none())
+            failed
+                && (any
+                    || tables
+                        .continuation
+                        .continuations
+                        .get(SEEN, &row.id)
+                        .is_none())
         });
         failed
             .filter_map(|row| {
-                let plan = execution.plans.get(SEEN, &row.plan?)?;
+                let plan = tables.plan.plans.get(SEEN, &row.plan?)?;
                 Some((plan.binding.release, row.id))
             })
             .collect()
@@ -253,12 +260,12 @@ impl View<'_> {
 
     /// The fragments a profile could pin: the draft's own, and those of its cluster's heads.
     pub fn fragments_of(&self, cluster: ClusterId, draft: DraftId) -> Vec<FragmentRevisionId> {
-        let authoring = &self.0.authoring;
-        let entries = authoring.draft_entries.iter(SEEN);
+        let tables = self.0;
+        let entries = tables.draft.draft_entries.iter(SEEN);
         let own = entries
             .filter(|((of, kind, _), _)| *of == draft && *kind == EntryKind::Fragment)
             .map(|((_, _, name), entry)| (name.clone(), entry.revision));
-        let heads = authoring.heads.values(SEEN);
+        let heads = tables.head.heads.values(SEEN);
         let heads = heads
             .filter(|head| head.row.cluster == cluster && head.kind == HeadKind::Fragment)
             .map(|head| (head.row.subject.clone(), head.row.revision));
@@ -277,7 +284,7 @@ impl View<'_> {
 
     /// Those who may be revoked: all but who keeps the installation.
     pub fn principals(&self) -> Vec<PrincipalId> {
-        let principals = self.0.authoring.principals.values(SEEN);
+        let principals = self.0.principal.principals.values(SEEN);
         let others = principals.filter(
             |row| !matches!(&row.subject, Subject::Human { subject, .. } if subject == KEEPER),
         );
@@ -287,22 +294,26 @@ impl View<'_> {
     /// Attempts whose answer was lost, each with the first and last recovery observation of
     /// its machine since the request was given up: what an accounting would name.
     pub fn lost_answers(&self) -> Vec<LostAnswer> {
-        let execution = &self.0.execution;
+        let tables = self.0;
         let mut lost = Vec::new();
         for (id, _, machine) in self.open_operations() {
-            let tries = execution.tries.range(SEEN, (id, 0)..=(id, u8::MAX));
+            let tries = tables.operation.tries.range(SEEN, (id, 0)..=(id, u8::MAX));
             for (_, attempt) in tries {
-                if execution.accountings.get(SEEN, attempt).is_some() {
+                if tables.operation.accountings.get(SEEN, attempt).is_some() {
                     continue;
                 }
-                let deadline = execution.attempts.get(SEEN, attempt);
+                let deadline = tables.operation.attempts.get(SEEN, attempt);
                 let deadline = deadline.map(|row| row.attempt.transport_deadline);
-                let readings = execution.observations.values(SEEN).filter(|seen| {
-                    let started = &seen.started;
-                    started.machine == machine
-                        && started.purpose == Purpose::Recovery
-                        && Some(started.started_at) > deadline
-                });
+                let readings = tables
+                    .node_observation
+                    .observations
+                    .values(SEEN)
+                    .filter(|seen| {
+                        let started = &seen.started;
+                        started.machine == machine
+                            && started.purpose == Purpose::Recovery
+                            && Some(started.started_at) > deadline
+                    });
                 let mut readings: Vec<&Observation> = readings.collect();
                 readings.sort_by_key(|seen| seen.started.basis);
                 let (first, last) = (readings.first(), readings.last());

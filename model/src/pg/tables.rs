@@ -1,6 +1,6 @@
-//! The tables by family, and what can be locked of them.
+//! The tables by feature, and what can be locked of them.
 //!
-//! A family's rows are in [`crate::store`].
+//! A feature declares its own, in its file of [`crate::store`].
 
 use std::sync::Arc;
 
@@ -11,7 +11,6 @@ use bronzeward_words::id::{
 
 use super::{Eye, RowId, Table};
 use crate::journal::Journal;
-use crate::store::{authoring, execution, observed};
 
 /// A row's committed change is told to the journal; by default it is of no interest.
 pub trait Row<K>: Send + Sync + Sized + 'static {
@@ -61,12 +60,11 @@ pub enum Relation {
     Observed,
 }
 
-/// Declares a family's tables: `name: Key => Row`.
+/// Declares a feature's tables: `name: Key => Row`.
 macro_rules! tables {
-    ($(#[$doc:meta])* $family:ident in $place:ident { $($(#[$field:meta])* $name:ident: $key:ty => $row:ty,)+ }) => {
-        $(#[$doc])*
+    ($tables:ident in $place:ident { $($(#[$field:meta])* $name:ident: $key:ty => $row:ty,)+ }) => {
         #[derive(Clone, Default)]
-        pub struct $family {
+        pub struct $tables {
             $($(#[$field])* pub $name: $crate::pg::Table<$key, $row>,)+
         }
 
@@ -80,7 +78,7 @@ macro_rules! tables {
             }
         })+
 
-        impl $family {
+        impl $tables {
             /// What is committed, without the open versions.
             pub fn settled(&self) -> Self {
                 Self { $($name: self.$name.settled(),)+ }
@@ -90,49 +88,71 @@ macro_rules! tables {
 }
 pub(crate) use tables;
 
-#[derive(Clone, Default)]
-pub struct Tables {
-    /// Installation, principals, inventory, drafts, sources, claims.
-    pub authoring: authoring::Authoring,
-    /// Operations, timelines, observations, releases, plans.
-    pub execution: execution::Execution,
-    /// Modules, inputs, collections, decisions, runs.
-    pub observed: observed::Observed,
-    /// Identity columns: they go back with a restore.
-    pub sequence: i64,
+macro_rules! features {
+    ($($feature:ident: $tables:ident,)+) => {
+        #[derive(Clone, Default)]
+        pub struct Tables {
+            $(pub $feature: $crate::store::$feature::$tables,)+
+            /// Identity columns: they go back with a restore.
+            pub sequence: i64,
+        }
+
+        impl Tables {
+            pub fn settled(&self) -> Self {
+                Self { $($feature: self.$feature.settled(),)+ sequence: self.sequence }
+            }
+        }
+    };
+}
+
+features! {
+    adoption: AdoptionTables,
+    continuation: ContinuationTables,
+    dependency: DependencyTables,
+    draft: DraftTables,
+    drift: DriftTables,
+    freeze: FreezeTables,
+    head: HeadTables,
+    ingestion: IngestionTables,
+    machine: MachineTables,
+    node_observation: NodeObservationTables,
+    observed: ObservedTables,
+    operation: OperationTables,
+    plan: PlanTables,
+    preview: PreviewTables,
+    principal: PrincipalTables,
+    recovery: RecoveryTables,
+    release: ReleaseTables,
+    request: RequestTables,
+    timeline: TimelineTables,
+    token: TokenTables,
 }
 
 impl Tables {
-    pub fn settled(&self) -> Self {
-        Self {
-            authoring: self.authoring.settled(),
-            execution: self.execution.settled(),
-            observed: self.observed.settled(),
-            sequence: self.sequence,
-        }
-    }
-
     /// Whether the row that a foreign key names is there. Of the relations that none names by
     /// one identifier there is nothing to say.
     pub(crate) fn stands(&self, eye: Eye, (relation, key): RowId) -> bool {
         fn has<K: Ord + Clone, V>(table: &Table<K, V>, eye: Eye, key: K) -> bool {
             table.get(eye, &key).is_some()
         }
-        let (authoring, execution) = (&self.authoring, &self.execution);
         match relation {
-            Relation::Principal => has(&authoring.principals, eye, PrincipalId::from_bits(key)),
-            Relation::Machine => has(&authoring.machines, eye, MachineId::from_bits(key)),
-            Relation::Draft => has(&authoring.drafts, eye, DraftId::from_bits(key)),
-            Relation::Claim => has(&authoring.claims, eye, IngestionId::from_bits(key)),
-            Relation::Operation => has(&execution.operations, eye, OperationId::from_bits(key)),
-            Relation::Approval => has(&execution.approvals, eye, ApprovalId::from_bits(key)),
+            Relation::Principal => {
+                has(&self.principal.principals, eye, PrincipalId::from_bits(key))
+            }
+            Relation::Machine => has(&self.machine.machines, eye, MachineId::from_bits(key)),
+            Relation::Draft => has(&self.draft.drafts, eye, DraftId::from_bits(key)),
+            Relation::Claim => has(&self.ingestion.claims, eye, IngestionId::from_bits(key)),
+            Relation::Operation => {
+                has(&self.operation.operations, eye, OperationId::from_bits(key))
+            }
+            Relation::Approval => has(&self.plan.approvals, eye, ApprovalId::from_bits(key)),
             Relation::Head => [
                 HeadId::Assignment(AssignmentId::from_bits(key)),
                 HeadId::Fragment(FragmentId::from_bits(key)),
                 HeadId::Profile(ProfileId::from_bits(key)),
             ]
             .into_iter()
-            .any(|head| has(&authoring.heads, eye, head)),
+            .any(|head| has(&self.head.heads, eye, head)),
             _ => true,
         }
     }

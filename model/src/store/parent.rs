@@ -75,20 +75,19 @@ pub(crate) fn head_bits(id: &HeadId) -> u128 {
 
 impl Parent {
     fn stands(self, tables: &Tables, eye: Eye) -> bool {
-        let rows = &tables.execution;
         match self {
             Self::Null => true,
             Self::Locked(row) => tables.stands(eye, row),
-            Self::Cluster(id) => tables.authoring.clusters.get(eye, &id).is_some(),
-            Self::Preview(id) => rows.previews.get(eye, &id).is_some(),
-            Self::Release(id) => rows.releases.get(eye, &id).is_some(),
-            Self::MachineOfRelease(key) => rows.release_machines.get(eye, &key).is_some(),
-            Self::Start(id) => rows.starts.get(eye, &id).is_some(),
-            Self::Observation(id) => rows.observations.get(eye, &id).is_some(),
-            Self::Attempt(id) => rows.attempts.get(eye, &id).is_some(),
-            Self::Check(of, at) => rows.checks.get(eye, &(of, at.0)).is_some(),
-            Self::Mark(of, at) => rows.scope_marks.get(eye, &(of, at.0)).is_some(),
-            Self::Act(id) => tables.authoring.act_order.get(eye, &id).is_some(),
+            Self::Cluster(id) => tables.machine.clusters.get(eye, &id).is_some(),
+            Self::Preview(id) => tables.preview.previews.get(eye, &id).is_some(),
+            Self::Release(id) => tables.release.releases.get(eye, &id).is_some(),
+            Self::MachineOfRelease(key) => tables.release.release_machines.get(eye, &key).is_some(),
+            Self::Start(id) => tables.node_observation.starts.get(eye, &id).is_some(),
+            Self::Observation(id) => tables.node_observation.observations.get(eye, &id).is_some(),
+            Self::Attempt(id) => tables.operation.attempts.get(eye, &id).is_some(),
+            Self::Check(of, at) => tables.operation.checks.get(eye, &(of, at.0)).is_some(),
+            Self::Mark(of, at) => tables.recovery.scope_marks.get(eye, &(of, at.0)).is_some(),
+            Self::Act(id) => tables.request.act_order.get(eye, &id).is_some(),
         }
     }
 }

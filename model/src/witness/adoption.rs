@@ -141,13 +141,13 @@ fn reassigned_for_a_while(stage: &mut Stage, play: &mut Play, at: Moment) -> Ste
     };
     let machine = play.subject.machine.to_string();
     let head = stage.see(|tables| {
-        let mut heads = tables.authoring.heads.iter(Eye::COMMITTED);
+        let mut heads = tables.head.heads.iter(Eye::COMMITTED);
         let head = heads.find(|(_, head)| head.row.subject == machine);
         head.map(|(id, _)| *id)
     });
     let head = head.ok_or_else(|| End::Error("no assignment".to_owned()))?;
     stage.alter(
-        |tables| &mut tables.authoring.heads,
+        |tables| &mut tables.head.heads,
         head,
         |head| head.row.etag.revision.0 += by,
     )

@@ -41,7 +41,7 @@ const VIEWER: Person = Person {
 
 pub(super) fn principal(stage: &Stage, name: &str) -> Step<PrincipalId> {
     let found = stage.see(|tables| {
-        let mut rows = tables.authoring.principals.values(Eye::COMMITTED);
+        let mut rows = tables.principal.principals.values(Eye::COMMITTED);
         let row = rows.find(|row| match &row.subject {
             Subject::Human { subject, .. } => subject == name,
             Subject::Service { name: called, .. } => called == name,
@@ -75,7 +75,7 @@ fn replaced_approval_revoked(stage: &mut Stage) -> Step {
     let subject = stage.subject()?;
     let (plan, replaced) = (subject.plan, subject.approval);
     stage.alter(
-        |tables| &mut tables.execution.approvals,
+        |tables| &mut tables.plan.approvals,
         replaced,
         |record| record.approval.epoch = EpochId::from_bits(1),
     )?;
@@ -190,7 +190,7 @@ fn token(stage: &Stage) -> Step<TokenId> {
     let owner = principal(stage, AUTOMATION)?;
     let of = |token: &Token| token.owner == owner && token.revoked_at.is_none();
     let found = stage.see(|tables| {
-        let rows = tables.authoring.tokens.values(Eye::COMMITTED);
+        let rows = tables.token.tokens.values(Eye::COMMITTED);
         let mut tokens = rows.map(|row| &row.token);
         tokens.find(|token| of(token)).map(|token| token.id)
     });
@@ -201,7 +201,7 @@ fn in_by_an_expired_token(stage: &mut Stage) -> Step {
     let server = stage.server()?;
     let (token, now) = (token(stage)?, stage.now());
     stage.alter(
-        |tables| &mut tables.authoring.tokens,
+        |tables| &mut tables.token.tokens,
         token,
         |row| row.token.expires_at = now,
     )?;

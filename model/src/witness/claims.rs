@@ -62,7 +62,7 @@ pub(super) fn held(stage: &mut Stage, mode: Staging) -> Step<Held> {
     let draft = stage.draft(&desk, subject.binding.cluster)?;
     let _asked = begin(stage, &desk, draft, subject.machine, mode)?;
     stage.until("a change under way", |state| {
-        let claims = &state.db.tables.authoring.claims;
+        let claims = &state.db.tables.ingestion.claims;
         claims.values(SEEN).any(|claim| {
             live(claim) && (claim.payload.is_some() || claim.mode == Staging::Transient)
         })
@@ -87,7 +87,7 @@ pub(super) fn the_live(stage: &Stage) -> Step<IngestionId> {
 }
 
 fn claim(stage: &mut Stage, of: IngestionId, change: impl FnOnce(&mut ClaimRow)) -> Step {
-    stage.alter(|tables| &mut tables.authoring.claims, of, change)
+    stage.alter(|tables| &mut tables.ingestion.claims, of, change)
 }
 
 fn take_over(stage: &mut Stage, held: &Held) -> Step {
@@ -159,7 +159,7 @@ fn fragment(stage: &mut Stage, desk: &Arc<Server>, draft: DraftId) -> Step<Pendi
 
 fn until_live(stage: &mut Stage) -> Step {
     stage.until("a live claim", |state| {
-        let claims = &state.db.tables.authoring.claims;
+        let claims = &state.db.tables.ingestion.claims;
         claims.values(SEEN).any(live)
     })
 }
@@ -192,7 +192,7 @@ fn one_entry_twice(stage: &mut Stage) -> Step {
     let second = fragment(stage, &other, draft)?;
     let waits = format!(" {} waits for ", other.id);
     stage.until("a claim, or a wait for the key", |state| {
-        let claims = &state.db.tables.authoring.claims;
+        let claims = &state.db.tables.ingestion.claims;
         claims.values(SEEN).any(live) || state.trace.text().contains(&waits)
     })?;
     // One that waits would keep the key once it has it.
@@ -210,7 +210,7 @@ pub fn imported(stage: &mut Stage, desk: &Arc<Server>, draft: DraftId, machine: 
     let asked = begin(stage, desk, draft, machine, Staging::Encrypted)?;
     stage.finish(&asked)?;
     stage.until("the end of an ingestion", |state| {
-        let claims = &state.db.tables.authoring.claims;
+        let claims = &state.db.tables.ingestion.claims;
         !claims.values(SEEN).any(live)
     })
 }

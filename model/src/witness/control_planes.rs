@@ -24,7 +24,7 @@ fn cluster(stage: &mut Stage, planes: u8) -> Step<Vec<Subject>> {
     let mut subjects = stage.subjects()?;
     for subject in subjects.iter_mut().take(planes.into()) {
         stage.alter(
-            |tables| &mut tables.execution.release_machines,
+            |tables| &mut tables.release.release_machines,
             (subject.binding.release, subject.machine),
             |of| of.new.machine_type = MachineType::ControlPlane,
         )?;

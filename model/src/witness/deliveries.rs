@@ -31,7 +31,7 @@ impl Stage {
     /// Lets the world go on until the subject's operation is in this state.
     pub(super) fn until_state(&mut self, subject: &Subject, wanted: &str) -> Step {
         self.until(wanted, |state| {
-            let mut all = state.db.tables.execution.operations.values(Eye::COMMITTED);
+            let mut all = state.db.tables.operation.operations.values(Eye::COMMITTED);
             all.any(|one| one.row.plan == Some(subject.plan) && one.row.state == wanted)
         })
     }
@@ -71,7 +71,7 @@ fn rebooted_late(stage: &mut Stage, recovers: bool) -> Step {
         let mut all = state
             .db
             .tables
-            .execution
+            .node_observation
             .observations
             .values(Eye::COMMITTED);
         all.any(|seen| seen.digest() == Some(subject.binding.artifact_digest))

@@ -26,7 +26,7 @@ pub fn name(text: &str) -> Step<Name> {
 
 /// Whether a job has ended.
 pub fn ended(tables: &Tables, job: OperationId) -> bool {
-    let row = tables.execution.operations.get(Eye::COMMITTED, &job);
+    let row = tables.operation.operations.get(Eye::COMMITTED, &job);
     row.is_none_or(|job| !matches!(job.row.state.as_str(), "queued" | "running"))
 }
 
@@ -101,7 +101,7 @@ impl Stage {
             let seen = state
                 .db
                 .tables
-                .execution
+                .node_observation
                 .observations
                 .values(Eye::COMMITTED);
             let of = seen.filter(|seen| seen.started.operation == Some(job));

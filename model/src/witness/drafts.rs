@@ -56,7 +56,7 @@ fn edited_while_published(stage: &mut Stage) -> Step {
 fn pinned_what_is_left(stage: &mut Stage) -> Step {
     let play = drafted(stage)?;
     let published = stage.see(|tables| {
-        let mut heads = tables.authoring.heads.values(SEEN);
+        let mut heads = tables.head.heads.values(SEEN);
         let head =
             heads.find(|head| head.kind == HeadKind::Fragment && head.row.subject == FRAGMENT);
         match head.and_then(|head| head.row.revision) {
@@ -112,7 +112,7 @@ fn published_once_more(stage: &mut Stage) -> Step {
     let _worker = stage.worker()?;
     stage.ends(first)?;
     stage.alter(
-        |tables| &mut tables.authoring.drafts,
+        |tables| &mut tables.draft.drafts,
         play.draft,
         |draft| {
             draft.state = DraftStateRow::Open;

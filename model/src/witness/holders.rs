@@ -15,7 +15,7 @@ use super::{Witness, rows};
 use crate::people::acts::made;
 use crate::pg::Eye;
 use crate::seed::End;
-use crate::server::LEASE;
+use crate::server::{LEASE, Server};
 
 /// Two machines of one cluster are committed.
 fn two_machines(stage: &mut Stage) -> Step {
@@ -38,6 +38,20 @@ fn after_a_refusal(stage: &mut Stage) -> Step {
     answer(stage, &sent, ResponseClass::RefusedValidation)?;
     let evidence = stage.gather(&server, second, None)?;
     stage.commit(&server, second.plan, &evidence).map(drop)
+}
+
+/// That refusal comes while the next commitment, which has read no failure, is under way. The index
+/// then finds no holder either.
+fn during_a_refusal(stage: &mut Stage) -> Step {
+    let (desk, server, next) = (stage.server()?, stage.server()?, stage.server()?);
+    let subjects = stage.subjects()?;
+    let [first, second, ..] = subjects.as_slice() else {
+        return Err(End::Error("two approved plans of a release".to_owned()));
+    };
+    let sent = sent_of(stage, desk, server, first.clone())?;
+    meanwhile(stage, &next, second, |stage| {
+        answer(stage, &sent, ResponseClass::RefusedValidation).map(drop)
+    })
 }
 
 /// Two plans of one machine are committed.
@@ -76,7 +90,7 @@ fn plan_again(stage: &mut Stage) -> Step {
         hand.resolve(operation).await
     })?;
     stage.alter(
-        |tables| &mut tables.execution.plan_states,
+        |tables| &mut tables.plan.plan_states,
         subject.plan,
         |state| {
             state.state = "approved".to_owned();
@@ -87,13 +101,22 @@ fn plan_again(stage: &mut Stage) -> Step {
     stage.commit(&server, subject.plan, &evidence).map(drop)
 }
 
-/// A commitment has looked at everything; somebody takes the authority from under it; then it
-/// commits. With its locks the other waits.
+/// Somebody takes the authority from under a commitment. With its locks the other waits.
 fn withdrawn(stage: &mut Stage, withdraw: fn(&mut Stage, &Subject) -> Step) -> Step {
     let server = stage.server()?;
     let subject = stage.subject()?;
-    let evidence = stage.gather(&server, &subject, None)?;
-    let (of, plan) = (Arc::clone(&server), subject.plan);
+    meanwhile(stage, &server, &subject, |stage| withdraw(stage, &subject))
+}
+
+/// A commitment has looked at everything; something else happens; then it commits.
+fn meanwhile(
+    stage: &mut Stage,
+    server: &Arc<Server>,
+    subject: &Subject,
+    happens: impl FnOnce(&mut Stage) -> Step,
+) -> Step {
+    let evidence = stage.gather(server, subject, None)?;
+    let (of, plan) = (Arc::clone(server), subject.plan);
     let committing = stage.begin(server.id, async move {
         let lease = crate::server::LEASE;
         bronzeward_engine::operation::commitment::commit(
@@ -106,10 +129,10 @@ fn withdrawn(stage: &mut Stage, withdraw: fn(&mut Stage, &Subject) -> Step) -> S
         .await
         .is_ok()
     });
-    stage.until_said(&server, "read observations")?;
-    stage.hold(&server);
-    withdraw(stage, &subject)?;
-    stage.let_go(&server);
+    stage.until_said(server, "read observations")?;
+    stage.hold(server);
+    happens(stage)?;
+    stage.let_go(server);
     stage.finish(&committing).map(drop)
 }
 
@@ -121,7 +144,7 @@ fn a_while(stage: &mut Stage) -> Step {
 fn approver(stage: &mut Stage, subject: &Subject) -> Step {
     let approval = subject.approval;
     let identity = stage.see(|tables| {
-        let record = tables.execution.approvals.get(Eye::COMMITTED, &approval);
+        let record = tables.plan.approvals.get(Eye::COMMITTED, &approval);
         record.map(|record| record.approval.approver.principal)
     });
     let identity = identity.ok_or_else(|| End::Error("no such approval".to_owned()))?;
@@ -133,8 +156,8 @@ fn approver(stage: &mut Stage, subject: &Subject) -> Step {
 }
 
 pub const WITNESSES: &[Witness] = rows! {
-    "two machines of a rollout", [RolloutFree OneHolderPerRollout], "one holder per rollout",
-        two_machines;
+    "the next machine during a refusal", [RolloutFree],
+        "after a failure the rest of its release waits", during_a_refusal;
     "two machines of a rollout, by the index", [OneHolderPerRollout RolloutFree],
         "one holder per rollout", two_machines;
     "the next machine after a refusal", [EarlierFailureWaits],

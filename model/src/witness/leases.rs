@@ -57,7 +57,7 @@ fn slow(stage: &mut Stage, statement: Span) -> Step {
 
 /// The lease of an operation that somebody works on.
 fn lease(tables: &Tables, of: OperationId) -> Option<Lease> {
-    let operation = tables.execution.operations.get(Eye::COMMITTED, &of)?;
+    let operation = tables.operation.operations.get(Eye::COMMITTED, &of)?;
     let row = operation.row.clone();
     let works = matches!(row.state.as_str(), "running" | "unresolved");
     Some((row.lease_until.filter(|_| works)?, row.fence?.generation))
@@ -114,7 +114,7 @@ fn an_import_keeps_its_claim_through_its_draft_transaction() {
         let draft = stage.draft(&desk, subject.binding.cluster)?;
         let before = stage.etag(draft)?;
         let of_draft = move |tables: &Tables| {
-            let mut claims = tables.authoring.claims.values(Eye::COMMITTED);
+            let mut claims = tables.ingestion.claims.values(Eye::COMMITTED);
             let claim = claims.find(|claim| claim.draft == draft && claim.state == "held")?;
             Some((claim.lease_until, claim.fence.generation))
         };
@@ -122,7 +122,7 @@ fn an_import_keeps_its_claim_through_its_draft_transaction() {
         stage.finish(&asked)?;
         slow(stage, Span::millis(400))?;
         let moved = |tables: &Tables, _| {
-            let draft = tables.authoring.drafts.get(Eye::COMMITTED, &draft);
+            let draft = tables.draft.drafts.get(Eye::COMMITTED, &draft);
             draft.is_some_and(|draft| draft.etag != before)
         };
         let kept = watched(stage, of_draft, moved)?;
@@ -139,7 +139,7 @@ fn a_controller_keeps_an_operation_that_waits_for_a_person_whatever_a_pass_has_t
         stage.outside(|state| state.faults = faults)?;
         stage.controller()?;
         let waits = |tables: &Tables| {
-            let mut all = tables.execution.operations.values(Eye::COMMITTED);
+            let mut all = tables.operation.operations.values(Eye::COMMITTED);
             all.find(|one| one.row.state == "unresolved")
                 .map(|one| one.row.id)
         };

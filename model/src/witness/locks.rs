@@ -132,18 +132,18 @@ fn recorded_while_left(stage: &mut Stage) -> Step {
     let cluster = stage.subject()?.binding.cluster;
     let epoch = desk.db.process().epoch.0;
     let machines = stage.see(|tables| {
-        let machines = tables.authoring.machines.iter(SEEN);
+        let machines = tables.machine.machines.iter(SEEN);
         machines.map(|(id, _)| *id).collect::<Vec<_>>()
     });
     for machine in machines {
         stage.alter(
-            |tables| &mut tables.authoring.machines,
+            |tables| &mut tables.machine.machines,
             machine,
             |row| row.scope = ScopeState::Released { epoch },
         )?;
     }
     stage.alter(
-        |tables| &mut tables.authoring.installation,
+        |tables| &mut tables.request.installation,
         (),
         |row| row.recovery_mode = true,
     )?;
@@ -187,7 +187,7 @@ fn rotated_too(stage: &mut Stage, server: &Arc<Server>) -> Step {
 
 fn its_identity_revoked(stage: &mut Stage, server: &Arc<Server>) -> Step {
     let identity = stage.see(|tables| {
-        let mut tokens = tables.authoring.tokens.values(SEEN);
+        let mut tokens = tables.token.tokens.values(SEEN);
         tokens.next().map(|of| of.token.owner)
     });
     let identity = identity.ok_or_else(|| End::Error(format!("no {AUTOMATION}")))?;

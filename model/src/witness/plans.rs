@@ -50,7 +50,7 @@ fn reassigned(stage: &mut Stage, subject: &mut Subject) -> Step {
 
 fn unaccounted(stage: &mut Stage, subject: &mut Subject) -> Step {
     stage.alter(
-        |tables| &mut tables.authoring.machines,
+        |tables| &mut tables.machine.machines,
         subject.machine,
         |machine| machine.scope = ScopeState::PreRestoreUnaccounted,
     )
@@ -79,7 +79,7 @@ fn approved_late(stage: &mut Stage) -> Step {
     };
     let now = stage.now();
     stage.alter(
-        |tables| &mut tables.execution.plans,
+        |tables| &mut tables.plan.plans,
         plan,
         |record| std::sync::Arc::make_mut(&mut record.binding).expires_at = now,
     )?;

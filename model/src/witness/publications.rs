@@ -87,7 +87,7 @@ fn adopted_meanwhile(stage: &mut Stage) -> Step {
     let (desk, server) = (stage.server()?, stage.server()?);
     let subject = stage.subject()?;
     let other = stage.see(|tables| {
-        let mut machines = tables.authoring.machines.iter(SEEN);
+        let mut machines = tables.machine.machines.iter(SEEN);
         machines
             .find(|(id, _)| **id != subject.machine)
             .map(|(id, _)| *id)
@@ -147,7 +147,7 @@ fn readdressed_meanwhile(stage: &mut Stage) -> Step {
 /// Nothing is Applied of a machine.
 pub fn unapplied(stage: &mut Stage, machine: MachineId) -> Step {
     stage.alter(
-        |tables| &mut tables.authoring.machine_states,
+        |tables| &mut tables.machine.machine_states,
         machine,
         |state| state.applied = None,
     )
@@ -163,14 +163,14 @@ fn lost_meanwhile(stage: &mut Stage) -> Step {
     stage.until_said(&worker, "lock draft")?;
     stage.hold(&worker);
     let statuses = stage.see(|tables| {
-        let statuses = tables.execution.statuses.iter(SEEN);
+        let statuses = tables.dependency.statuses.iter(SEEN);
         let kv = statuses.filter(|(_, status)| status.kv);
         kv.map(|(id, _)| *id).collect::<Vec<_>>()
     });
     let now = stage.now();
     for status in statuses {
         stage.alter(
-            |tables| &mut tables.execution.statuses,
+            |tables| &mut tables.dependency.statuses,
             status,
             |status| {
                 status.status.class = Class::Lost;
@@ -204,10 +204,10 @@ fn rotated_before(stage: &mut Stage) -> Step {
 pub fn rebased(stage: &mut Stage, subject: &Subject) -> Step {
     let machine = subject.machine;
     let found = stage.see(|tables| {
-        let state = tables.authoring.machine_states.get(SEEN, &machine);
+        let state = tables.machine.machine_states.get(SEEN, &machine);
         let release = state.and_then(|state| state.applied)?.release;
         let of = tables
-            .execution
+            .release
             .release_machines
             .get(SEEN, &(release, machine));
         of.cloned()
@@ -217,12 +217,12 @@ pub fn rebased(stage: &mut Stage, subject: &Subject) -> Step {
     of.release = release;
     of.new.import_base = ImportBaseRevisionId::from_bits(1);
     stage.add(
-        |tables| &mut tables.execution.release_machines,
+        |tables| &mut tables.release.release_machines,
         (release, machine),
         of,
     )?;
     stage.alter(
-        |tables| &mut tables.authoring.machine_states,
+        |tables| &mut tables.machine.machine_states,
         machine,
         |state| {
             if let Some(applied) = &mut state.applied {

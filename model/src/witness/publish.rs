@@ -18,7 +18,7 @@ use crate::ports::node;
 use crate::ports::provider::KvPath;
 use crate::seed::End;
 use crate::server::Server;
-use crate::store::authoring::Head;
+use crate::store::head::Head;
 
 const SEEN: Eye = Eye::COMMITTED;
 
@@ -84,13 +84,13 @@ fn published(stage: &mut Stage, at: Moment, premise: Premise, play: Play) -> Ste
 /// A head moved without this publication.
 fn moved(stage: &mut Stage, is: impl Fn(&Head) -> bool) -> Step {
     let head = stage.see(|tables| {
-        let mut heads = tables.authoring.heads.iter(SEEN);
+        let mut heads = tables.head.heads.iter(SEEN);
         let head = heads.find(|(_, head)| is(head));
         head.map(|(id, _)| *id)
     });
     let head = head.ok_or_else(|| End::Error("no such head".to_owned()))?;
     stage.alter(
-        |tables| &mut tables.authoring.heads,
+        |tables| &mut tables.head.heads,
         head,
         |head| head.row.etag.revision.0 += 1,
     )
@@ -141,7 +141,7 @@ fn cut_off(stage: &mut Stage, _: &Play) -> Step {
 
 fn readdressed(stage: &mut Stage, play: &Play) -> Step {
     stage.alter(
-        |tables| &mut tables.authoring.machines,
+        |tables| &mut tables.machine.machines,
         play.subject.machine,
         |machine| machine.endpoint.port = 50_001,
     )
@@ -154,7 +154,7 @@ fn replaced_and_read(stage: &mut Stage, play: &Play) -> Step {
 
 fn edited(stage: &mut Stage, play: &Play) -> Step {
     stage.alter(
-        |tables| &mut tables.authoring.drafts,
+        |tables| &mut tables.draft.drafts,
         play.draft,
         |draft| draft.etag.revision.0 += 1,
     )
@@ -175,7 +175,7 @@ fn another_base(stage: &mut Stage, play: &Play) -> Step {
 
 fn recovering(stage: &mut Stage, _: &Play) -> Step {
     stage.alter(
-        |tables| &mut tables.authoring.installation,
+        |tables| &mut tables.request.installation,
         (),
         |row| row.recovery_mode = true,
     )
@@ -193,7 +193,7 @@ fn covered_since(stage: &mut Stage) -> Step {
     let subject = stage.subject()?;
     let draft = drafted(stage, &desk, &subject)?;
     let other = stage.see(|tables| {
-        let mut states = tables.authoring.machine_states.iter(SEEN);
+        let mut states = tables.machine.machine_states.iter(SEEN);
         let other = states.find(|(id, _)| **id != subject.machine);
         other.map(|(id, state)| (*id, state.applied))
     });
@@ -204,7 +204,7 @@ fn covered_since(stage: &mut Stage) -> Step {
     stage.until_reads(job, usize::from(MACHINES) - 1)?;
     stage.hold(&worker);
     stage.alter(
-        |tables| &mut tables.authoring.machine_states,
+        |tables| &mut tables.machine.machine_states,
         other,
         |state| state.applied = applied,
     )?;

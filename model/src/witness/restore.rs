@@ -91,7 +91,7 @@ impl Stage {
 
     pub fn scope(&self, machine: MachineId) -> Step<ScopeState> {
         let row = self.see(|tables| {
-            let row = tables.authoring.machines.get(Eye::COMMITTED, &machine);
+            let row = tables.machine.machines.get(Eye::COMMITTED, &machine);
             row.map(|row| row.scope)
         });
         row.ok_or_else(|| failed("no such machine"))

@@ -52,18 +52,18 @@ fn a_profile_that_only_a_decommissioned_machine_selects_stops_no_publication() {
 
         // What the profile pins is gone, as before profiles followed their fragments.
         let profile = stage.see(|tables| {
-            let mut profiles = tables.authoring.profiles.values(Eye::COMMITTED);
+            let mut profiles = tables.head.profiles.values(Eye::COMMITTED);
             let own = profiles.find(|profile| profile.name.as_str() == OWN);
             own.map(|profile| profile.id)
         });
         let profile = profile.ok_or_else(|| End::Error("no profile".to_owned()))?;
         stage.alter(
-            |tables| &mut tables.authoring.profiles,
+            |tables| &mut tables.head.profiles,
             profile,
             |row| row.content.fragments = vec![FragmentRevisionId::from_bits(1)],
         )?;
         stage.alter(
-            |tables| &mut tables.authoring.machines,
+            |tables| &mut tables.machine.machines,
             subject.machine,
             |row| row.scope = ScopeState::Retired,
         )?;

@@ -24,7 +24,7 @@ const SEEN: Eye = Eye::COMMITTED;
 /// Waits until no process works on an ingestion: it is paused, or has ended.
 fn until_left(stage: &mut Stage) -> Step {
     stage.until("an ingestion that nobody works on", |state| {
-        let mut claims = state.db.tables.authoring.claims.values(SEEN);
+        let mut claims = state.db.tables.ingestion.claims.values(SEEN);
         !claims.any(|claim| matches!(claim.state.as_str(), "held" | "resumed"))
     })
 }

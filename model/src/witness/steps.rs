@@ -36,7 +36,7 @@ use crate::ports::provider::SimExecutor;
 use crate::ports::{node, renderer};
 use crate::seed::End;
 use crate::server::{LEASE, Server};
-use crate::store::execution::Drift;
+use crate::store::drift::Drift;
 
 const SEEN: Eye = Eye::COMMITTED;
 
@@ -66,7 +66,7 @@ impl Stage {
 
     fn approved(&self) -> Vec<(PlanId, ApprovalId)> {
         self.see(|tables| {
-            let states = tables.execution.plan_states.values(SEEN);
+            let states = tables.plan.plan_states.values(SEEN);
             let approved = states.filter(|state| state.state == "approved");
             approved
                 .filter_map(|state| Some((state.plan, state.approval?)))
@@ -82,7 +82,7 @@ impl Stage {
         };
         for (other, _) in others {
             self.alter(
-                |tables| &mut tables.execution.plan_states,
+                |tables| &mut tables.plan.plan_states,
                 *other,
                 |state| state.state = "expired".to_owned(),
             )?;
@@ -93,7 +93,7 @@ impl Stage {
     /// The plan as it is now.
     pub fn subject_of(&self, plan: PlanId, approval: ApprovalId) -> Step<Subject> {
         let binding = self.see(|tables| {
-            let record = tables.execution.plans.get(SEEN, &plan);
+            let record = tables.plan.plans.get(SEEN, &plan);
             record.map(|record| Arc::clone(&record.binding))
         });
         let binding = binding.ok_or_else(|| failed("no such plan"))?;
@@ -108,7 +108,7 @@ impl Stage {
     /// Changes what the plan binds, as if it had been made so.
     pub fn rebind(&mut self, subject: &mut Subject, change: impl FnOnce(&mut Binding)) -> Step {
         self.alter(
-            |tables| &mut tables.execution.plans,
+            |tables| &mut tables.plan.plans,
             subject.plan,
             |record| {
                 change(Arc::make_mut(&mut record.binding));
@@ -257,13 +257,13 @@ impl Stage {
     pub fn reassign(&mut self, subject: &Subject) -> Step {
         let machine = subject.machine.to_string();
         let head = self.see(|tables| {
-            let mut heads = tables.authoring.heads.iter(SEEN);
+            let mut heads = tables.head.heads.iter(SEEN);
             let head = heads.find(|(_, head)| head.row.subject == machine);
             head.map(|(id, _)| *id)
         });
         let head = head.ok_or_else(|| failed("no assignment"))?;
         self.alter(
-            |tables| &mut tables.authoring.heads,
+            |tables| &mut tables.head.heads,
             head,
             |head| {
                 head.row.etag.revision.0 += 1;
@@ -298,12 +298,12 @@ impl Stage {
     pub fn desire_another(&mut self, subject: &Subject) -> Step {
         let bound = subject.binding.release;
         let other = self.see(|tables| {
-            let releases = tables.execution.releases.values(SEEN);
+            let releases = tables.release.releases.values(SEEN);
             let mut ids = releases.map(|release| release.row.id);
             ids.find(|id| *id != bound)
         });
         self.alter(
-            |tables| &mut tables.authoring.machine_states,
+            |tables| &mut tables.machine.machine_states,
             subject.machine,
             |state| state.desired = other,
         )
@@ -312,7 +312,7 @@ impl Stage {
     /// The machine's baseline has moved on.
     pub fn rebase(&mut self, subject: &Subject) -> Step {
         self.alter(
-            |tables| &mut tables.authoring.machine_states,
+            |tables| &mut tables.machine.machine_states,
             subject.machine,
             |state| {
                 if let Some(applied) = &mut state.applied {
@@ -341,18 +341,14 @@ impl Stage {
             opened_at: self.now(),
             closed: None,
         };
-        self.add(
-            |tables| &mut tables.execution.drifts,
-            (machine, opened.0),
-            row,
-        )
+        self.add(|tables| &mut tables.drift.drifts, (machine, opened.0), row)
     }
 
     /// The artifact's text, as the executor opens it.
     pub fn artifact(&mut self, server: &Arc<Server>, subject: &Subject) -> Step<Plaintext> {
         let key = (subject.binding.release, subject.machine);
         let ciphertext = self.see(|tables| {
-            let of = tables.execution.release_machines.get(SEEN, &key);
+            let of = tables.release.release_machines.get(SEEN, &key);
             of.map(|of| of.new.ciphertext.clone())
         });
         let ciphertext = ciphertext.ok_or_else(|| failed("no artifact"))?;
@@ -392,7 +388,7 @@ impl Stage {
     /// An operation's row.
     pub fn operation(&self, id: OperationId) -> Step<OperationRow> {
         let row = self.see(|tables| {
-            let row = tables.execution.operations.get(SEEN, &id);
+            let row = tables.operation.operations.get(SEEN, &id);
             row.map(|operation| operation.row.clone())
         });
         row.ok_or_else(|| failed("no such operation"))

@@ -67,7 +67,7 @@ fn held(stage: &mut Stage, length: Span, remembered: bool) -> Step<Held> {
 
 fn drift(stage: &Stage, machine: MachineId) -> Vec<OpenDrift> {
     stage.see(|tables| {
-        let all = tables.execution.drifts.values(Eye::COMMITTED);
+        let all = tables.drift.drifts.values(Eye::COMMITTED);
         let open = all.filter(|one| one.closed.is_none() && one.drift.machine == machine);
         open.map(|one| one.drift).collect()
     })
@@ -128,7 +128,7 @@ fn left(stage: &mut Stage, held: &Held, linked: Option<OperationId>) -> Step {
 fn erased(stage: &mut Stage) -> Step {
     let held = held(stage, Span::seconds(2), false)?;
     assert!(stage.see(|tables| {
-        let attempts = &tables.execution.attempts;
+        let attempts = &tables.operation.attempts;
         attempts.get(Eye::COMMITTED, &held.attempt).is_none()
     }));
     stage.until_landed()?;
@@ -148,7 +148,7 @@ fn remembered(stage: &mut Stage) -> Step {
     stage.account_scopes(&server, held.stopped_at)?;
     assert!(!landed(stage, &held));
     let accounted = stage.see(|tables| {
-        let accountings = &tables.execution.accountings;
+        let accountings = &tables.operation.accountings;
         accountings.get(Eye::COMMITTED, &held.attempt).is_some()
     });
     assert!(accounted, "the attempt is accounted for with its scope");

@@ -95,7 +95,7 @@ fn restored(stage: &mut Stage) -> Step<Stale> {
 fn refusals(stage: &Stage, by: &Server, plan: PlanId) -> Vec<String> {
     let owner = by.db.process().owner;
     stage.see(|tables| {
-        let entries = tables.execution.timelines.values(Eye::COMMITTED);
+        let entries = tables.timeline.timelines.values(Eye::COMMITTED);
         let ours = entries.filter(|entry| {
             let controller = entry.controller.as_ref();
             entry.kind == TimelineKind::Refusal
@@ -133,10 +133,9 @@ fn untouched(stage: &Stage, stale: &Stale) -> Step {
     let fence = row.fence.ok_or_else(|| lost("an owner"))?;
     assert_ne!(fence.owner, stale.forgotten.db.process().owner);
     stage.see(|tables| {
-        let execution = &tables.execution;
-        assert_eq!(execution.attempts.values(Eye::COMMITTED).count(), 0);
+        assert_eq!(tables.operation.attempts.values(Eye::COMMITTED).count(), 0);
         let owner = stale.forgotten.db.process().owner;
-        let operations = execution.operations.values(Eye::COMMITTED);
+        let operations = tables.operation.operations.values(Eye::COMMITTED);
         let open = operations.filter(|one| {
             let row = &one.row;
             let live = !matches!(row.state.as_str(), "completed" | "succeeded" | "failed");
@@ -222,7 +221,7 @@ fn commits_an_old_plan(stage: &mut Stage) -> Step {
     }
     assert!(said(stage, &format!("{} refusal", stale.forgotten.id)));
     let state = stage.see(|tables| {
-        let row = tables.execution.plan_states.get(Eye::COMMITTED, &plan);
+        let row = tables.plan.plan_states.get(Eye::COMMITTED, &plan);
         row.map(|row| (row.state.clone(), row.operation))
     });
     assert_eq!(state, Some(("approved".to_owned(), None)));
@@ -325,7 +324,7 @@ fn extends_by_a_reissued_token(stage: &mut Stage) -> Step {
     let of = Arc::clone(&stale.forgotten);
     let (owner, soon) = (of.db.process().owner, stage.now() + LEASE);
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         stale.owned.operation,
         |operation| {
             operation.row.lease_until = Some(soon);

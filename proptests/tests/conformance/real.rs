@@ -313,7 +313,7 @@ impl Side for Real {
             }
             _ => {
                 let lapsed = "SELECT coalesce(bool_and(lease_until < clock_timestamp()), true)
-                    FROM staging_claim WHERE lease_until < now() + interval '1 day'";
+                    FROM ingestion WHERE lease_until < now() + interval '1 day'";
                 let until = Instant::now() + DEADLINE;
                 loop {
                     let row = self.watcher.query_one(lapsed, &[]).await;

@@ -9,7 +9,7 @@ use bronzeward_model::pg::session::SimStore;
 use bronzeward_model::run::{Run, Stepped};
 use bronzeward_model::sched::ProcessId;
 use bronzeward_model::sim::Sim;
-use bronzeward_model::store::authoring::found;
+use bronzeward_model::store::found;
 use bronzeward_without::Without;
 
 use crate::actor::{Actor, Answer};
@@ -82,9 +82,7 @@ fn stand_plans(sim: &Sim) {
     let tx = state.db.begin(ProcessId::WORLD, now);
     for number in 1..=furniture::STANDING {
         let row = furniture::plan_state(number);
-        state
-            .db
-            .put(tx, |t| &mut t.execution.plan_states, row.plan, row);
+        state.db.put(tx, |t| &mut t.plan.plan_states, row.plan, row);
     }
     state.commit(tx).expect("it commits");
 }

@@ -13,7 +13,14 @@ use bronzeward_engine::world::World;
 
 use super::wire;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ApprovePlan => approve,
+    RevokeApproval => revoke,
+    ReadApproval => read_approval,
+}
 
 fn approval(approval: &Approval, evidence: &Member) -> Result<WireApproval, Refused> {
     let reboot = match evidence {
@@ -36,7 +43,7 @@ fn approval(approval: &Approval, evidence: &Member) -> Result<WireApproval, Refu
     })
 }
 
-pub async fn approve<W: World>(
+async fn approve<W: World>(
     mut call: Call<'_, W, routes::ApprovePlan>,
 ) -> Handled<routes::ApprovePlan> {
     let plan = call.at.plan;
@@ -52,7 +59,7 @@ pub async fn approve<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn read_approval<W: World>(
+async fn read_approval<W: World>(
     call: Call<'_, W, routes::ReadApproval>,
 ) -> Handled<routes::ReadApproval> {
     let id = call.at.approval;
@@ -69,7 +76,7 @@ pub async fn read_approval<W: World>(
     Ok(ok(&approval(&row, &plan.evidence)?))
 }
 
-pub async fn revoke<W: World>(
+async fn revoke<W: World>(
     mut call: Call<'_, W, routes::RevokeApproval>,
 ) -> Handled<routes::RevokeApproval> {
     let approval = call.at.approval;

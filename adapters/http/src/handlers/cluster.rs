@@ -1,26 +1,42 @@
 //! Clusters.
 
-use bronzeward_api::bodies::cluster::{Cluster, ClusterStatus};
+use bronzeward_api::bodies::cluster::{Cluster, ClusterStatus, Contract};
 use bronzeward_api::{Text, form, routes};
 use bronzeward_core::machine::{Forwarder, TalosClusterId};
+use bronzeward_core::problem::Problem;
 use bronzeward_engine::drift::announcement::announced;
 use bronzeward_engine::machine::ClusterInput;
 use bronzeward_engine::ports::store::{
-    AllClusters, ClusterRow, List, ObservationReads, Read, StoreError,
+    AccessExpiryOf, AllClusters, ClusterRow, List, Read, StoreError,
 };
 use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::World;
 
 use super::wire;
 use crate::call::{Call, closing, malformed, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ListClusters => list,
+    ReadCluster => read,
+    CreateCluster => create,
+    ReplaceTalosCluster => replace_talos_cluster,
+    ReplaceTalosEndpoints => replace_talos_endpoints,
+    RaiseContract => raise_contract,
+}
+
+pub(super) fn contract(stored: &str) -> Result<Contract, Refused> {
+    serde_json::from_value(stored.into())
+        .map_err(|_| Problem::internal("A stored contract is not served.").into())
+}
 
 fn body(row: &ClusterRow) -> Result<Cluster, Refused> {
     Ok(Cluster {
         id: row.id,
         name: row.name.clone(),
         endpoint: row.endpoint.clone(),
-        contract: wire::word(&row.contract)?,
+        contract: contract(&row.contract)?,
         talos_cluster_id: row.talos_cluster.as_str().to_owned(),
         talos_endpoints: row.forwarders.iter().map(ToString::to_string).collect(),
         status: ClusterStatus::Active,
@@ -30,9 +46,7 @@ fn body(row: &ClusterRow) -> Result<Cluster, Refused> {
     })
 }
 
-pub async fn list<W: World>(
-    call: Call<'_, W, routes::ListClusters>,
-) -> Handled<routes::ListClusters> {
+async fn list<W: World>(call: Call<'_, W, routes::ListClusters>) -> Handled<routes::ListClusters> {
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
@@ -55,15 +69,13 @@ pub async fn list<W: World>(
     ))
 }
 
-pub async fn read<W: World>(
-    call: Call<'_, W, routes::ReadCluster>,
-) -> Handled<routes::ReadCluster> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadCluster>) -> Handled<routes::ReadCluster> {
     let id = call.at.cluster;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
         let row = snapshot.read(id).await?;
         let work = announced(&mut snapshot, id).await?;
-        Ok::<_, StoreError>((row, work, snapshot.access_expires(id).await?))
+        Ok::<_, StoreError>((row, work, snapshot.read(AccessExpiryOf(id)).await?))
     };
     let found = found.await;
     let (row, work, expires) = closing(snapshot, found).await?;
@@ -73,7 +85,7 @@ pub async fn read<W: World>(
     Ok(ok(&cluster))
 }
 
-pub async fn create<W: World>(
+async fn create<W: World>(
     mut call: Call<'_, W, routes::CreateCluster>,
 ) -> Handled<routes::CreateCluster> {
     let write = call.write().await?;
@@ -95,7 +107,7 @@ pub async fn create<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn replace_talos_cluster<W: World>(
+async fn replace_talos_cluster<W: World>(
     mut call: Call<'_, W, routes::ReplaceTalosCluster>,
 ) -> Handled<routes::ReplaceTalosCluster> {
     let cluster = call.at.cluster;
@@ -114,7 +126,7 @@ fn forwarders(sent: &[Text<form::Forwarder>]) -> Result<Vec<Forwarder>, Refused>
     Ok(parsed.collect::<Result<_, _>>().map_err(malformed)?)
 }
 
-pub async fn replace_talos_endpoints<W: World>(
+async fn replace_talos_endpoints<W: World>(
     mut call: Call<'_, W, routes::ReplaceTalosEndpoints>,
 ) -> Handled<routes::ReplaceTalosEndpoints> {
     let cluster = call.at.cluster;
@@ -127,7 +139,7 @@ pub async fn replace_talos_endpoints<W: World>(
     Ok(call.answer(answer.await?))
 }
 
-pub async fn raise_contract<W: World>(
+async fn raise_contract<W: World>(
     mut call: Call<'_, W, routes::RaiseContract>,
 ) -> Handled<routes::RaiseContract> {
     let cluster = call.at.cluster;

@@ -17,7 +17,16 @@ use bronzeward_words::id::DependencyId;
 
 use super::wire;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ListDependencies => list,
+    ReadDependency => read,
+    ListDependencyReleases => releases,
+    ListAlertsOfDependency => alerts_of,
+    ListDependencyAlerts => all_alerts,
+}
 
 fn body(row: &DependencyRow, now: DbTime) -> Dependency {
     let (of, status) = (&row.dependency, &row.status);
@@ -51,7 +60,7 @@ fn alert(row: AlertRow) -> DependencyAlert {
     }
 }
 
-pub async fn list<W: World>(
+async fn list<W: World>(
     call: Call<'_, W, routes::ListDependencies>,
 ) -> Handled<routes::ListDependencies> {
     let (mut snapshot, read) = call.read().await?;
@@ -74,7 +83,7 @@ pub async fn list<W: World>(
     }))
 }
 
-pub async fn read<W: World>(
+async fn read<W: World>(
     call: Call<'_, W, routes::ReadDependency>,
 ) -> Handled<routes::ReadDependency> {
     let id = call.at.dependency;
@@ -88,7 +97,7 @@ pub async fn read<W: World>(
     Ok(ok(&body(&row.ok_or_else(missing)?, now)))
 }
 
-pub async fn releases<W: World>(
+async fn releases<W: World>(
     call: Call<'_, W, routes::ListDependencyReleases>,
 ) -> Handled<routes::ListDependencyReleases> {
     let id = call.at.dependency;
@@ -114,14 +123,14 @@ pub async fn releases<W: World>(
     )
 }
 
-pub async fn alerts_of<W: World>(
+async fn alerts_of<W: World>(
     call: Call<'_, W, routes::ListAlertsOfDependency>,
 ) -> Handled<routes::ListAlertsOfDependency> {
     let id = call.at.dependency;
     alerts(call, Some(id)).await
 }
 
-pub async fn all_alerts<W: World>(
+async fn all_alerts<W: World>(
     call: Call<'_, W, routes::ListDependencyAlerts>,
 ) -> Handled<routes::ListDependencyAlerts> {
     alerts(call, None).await

@@ -17,7 +17,16 @@ use std::collections::BTreeSet;
 
 use super::wire;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok_with_etag};
+
+served! {
+    ListDrafts => list,
+    ReadDraft => read,
+    CreateDraft => create,
+    DiscardDraft => discard,
+    RenewPins => renew,
+}
 
 fn mixed() -> Refused {
     Problem::internal("A draft entry of mixed kinds.").into()
@@ -98,7 +107,7 @@ fn body(row: &DraftRow, entries: &[EntryOfDraft]) -> Result<Draft, Refused> {
     })
 }
 
-pub async fn list<W: World>(call: Call<'_, W, routes::ListDrafts>) -> Handled<routes::ListDrafts> {
+async fn list<W: World>(call: Call<'_, W, routes::ListDrafts>) -> Handled<routes::ListDrafts> {
     let cluster = call.filter("cluster")?;
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
@@ -119,7 +128,7 @@ pub async fn list<W: World>(call: Call<'_, W, routes::ListDrafts>) -> Handled<ro
     Ok(call.paged(&scope, paged, |draft| draft.id.to_string(), |draft| draft))
 }
 
-pub async fn read<W: World>(call: Call<'_, W, routes::ReadDraft>) -> Handled<routes::ReadDraft> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadDraft>) -> Handled<routes::ReadDraft> {
     let id = call.at.draft;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
@@ -144,7 +153,7 @@ pub async fn read<W: World>(call: Call<'_, W, routes::ReadDraft>) -> Handled<rou
     Ok(ok_with_etag(&body, row.etag))
 }
 
-pub async fn create<W: World>(
+async fn create<W: World>(
     mut call: Call<'_, W, routes::CreateDraft>,
 ) -> Handled<routes::CreateDraft> {
     let write = call.write().await?;
@@ -165,9 +174,7 @@ pub async fn create<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn renew<W: World>(
-    mut call: Call<'_, W, routes::RenewPins>,
-) -> Handled<routes::RenewPins> {
+async fn renew<W: World>(mut call: Call<'_, W, routes::RenewPins>) -> Handled<routes::RenewPins> {
     let id = call.at.draft;
     let write = call.write().await?;
     let reply = call.reply();
@@ -180,7 +187,7 @@ pub async fn renew<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn discard<W: World>(
+async fn discard<W: World>(
     mut call: Call<'_, W, routes::DiscardDraft>,
 ) -> Handled<routes::DiscardDraft> {
     let id = call.at.draft;

@@ -16,9 +16,18 @@ use bronzeward_words::name::Name;
 
 use super::said;
 use crate::call::{Call, Write, malformed};
-use crate::handlers::draft;
 use crate::handlers::ingestion::ingester;
+use crate::handlers::{draft, served};
 use crate::reply::{Handled, Reply, refusal};
+
+served! {
+    PutDraftFragment => put_fragment,
+    RemoveDraftFragment => remove_fragment,
+    PutDraftProfile => put_profile,
+    RemoveDraftProfile => remove_profile,
+    PutDraftAssignment => put_assignment,
+    RemoveDraftAssignment => remove_assignment,
+}
 
 fn body(update: &EntryUpdate) -> Result<DraftUpdate, Refused> {
     let mut entry = draft::entry(&update.entry)?;
@@ -50,7 +59,7 @@ fn render<E: Changes>(reply: Reply<E>) -> impl Fn(&EntryUpdate) -> Rendered + Cl
     move |update| reply.tagged(update.etag).with(body(update))
 }
 
-pub async fn put_fragment<W: World>(
+async fn put_fragment<W: World>(
     mut call: Call<'_, W, routes::PutDraftFragment>,
 ) -> Handled<routes::PutDraftFragment> {
     let draft = call.at.draft;
@@ -73,7 +82,7 @@ pub async fn put_fragment<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn put_profile<W: World>(
+async fn put_profile<W: World>(
     mut call: Call<'_, W, routes::PutDraftProfile>,
 ) -> Handled<routes::PutDraftProfile> {
     let draft = call.at.draft;
@@ -86,7 +95,7 @@ pub async fn put_profile<W: World>(
     propose(&call, &write, draft, &proposal).await
 }
 
-pub async fn put_assignment<W: World>(
+async fn put_assignment<W: World>(
     mut call: Call<'_, W, routes::PutDraftAssignment>,
 ) -> Handled<routes::PutDraftAssignment> {
     let draft = call.at.draft;
@@ -109,7 +118,7 @@ pub async fn put_assignment<W: World>(
     propose(&call, &write, draft, &proposal).await
 }
 
-pub async fn remove_fragment<W: World>(
+async fn remove_fragment<W: World>(
     call: Call<'_, W, routes::RemoveDraftFragment>,
 ) -> Handled<routes::RemoveDraftFragment> {
     let removal = Proposal::RemoveFragment(call.at.name.clone());
@@ -117,7 +126,7 @@ pub async fn remove_fragment<W: World>(
     remove(call, draft, removal).await
 }
 
-pub async fn remove_profile<W: World>(
+async fn remove_profile<W: World>(
     call: Call<'_, W, routes::RemoveDraftProfile>,
 ) -> Handled<routes::RemoveDraftProfile> {
     let removal = Proposal::RemoveProfile(call.at.name.clone());
@@ -125,7 +134,7 @@ pub async fn remove_profile<W: World>(
     remove(call, draft, removal).await
 }
 
-pub async fn remove_assignment<W: World>(
+async fn remove_assignment<W: World>(
     call: Call<'_, W, routes::RemoveDraftAssignment>,
 ) -> Handled<routes::RemoveDraftAssignment> {
     let removal = Proposal::RemoveAssignment(call.at.machine);

@@ -10,7 +10,12 @@ use bronzeward_engine::world::World;
 
 use super::wire;
 use crate::call::Call;
+use crate::handlers::served;
 use crate::reply::Handled;
+
+served! {
+    AnnounceWork => announce,
+}
 
 pub(super) fn open(record: &DriftRecord) -> OpenDrift {
     let (from, to) = record.cause.map(Cause::versions).unwrap_or_default();
@@ -39,7 +44,7 @@ pub(super) fn work(row: &AnnouncementRow) -> AnnouncedWork {
     }
 }
 
-pub async fn announce<W: World>(
+async fn announce<W: World>(
     mut call: Call<'_, W, routes::AnnounceWork>,
 ) -> Handled<routes::AnnounceWork> {
     let cluster = call.at.cluster;

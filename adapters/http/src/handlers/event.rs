@@ -25,8 +25,13 @@ use bronzeward_words::id::{AppId, EpochId, OperationId};
 
 use super::wire;
 use crate::call::{Accepted, Call, closing, missing, unreadable};
+use crate::handlers::served;
 use crate::reply::{Answered, Handled, ok};
 use crate::{cursor, query};
+
+served! {
+    ListOperationEvents => events,
+}
 
 /// How often a stream looks for more. Its reader sees an event that much later at most.
 const INTERVAL: Duration = Duration::from_millis(500);
@@ -45,7 +50,7 @@ fn event(row: &EntryRow, epoch: EpochId) -> Result<Event, Refused> {
 }
 
 /// The operation's own events, or the entries of its machine's timeline that name it.
-pub async fn events<W: AppWorld>(
+async fn events<W: AppWorld>(
     call: Call<'_, W, routes::ListOperationEvents>,
 ) -> Handled<routes::ListOperationEvents> {
     let id = call.at.operation;

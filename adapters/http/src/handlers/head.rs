@@ -25,7 +25,23 @@ use bronzeward_words::name::Name;
 use super::wire;
 use crate::call::{Call, closing, missing};
 use crate::cursor;
+use crate::handlers::served;
 use crate::reply::{Handled, ok, ok_with_etag};
+
+served! {
+    ListFragments => fragments,
+    ReadFragment => read_fragment,
+    ListFragmentRevisions => fragment_revisions,
+    ReadFragmentRevision => read_fragment_revision,
+    ListProfiles => profiles,
+    ReadProfile => read_profile,
+    ListProfileRevisions => profile_revisions,
+    ReadProfileRevision => read_profile_revision,
+    ListAssignments => assignments,
+    ReadAssignment => read_assignment,
+    ListAssignmentRevisions => assignment_revisions,
+    ReadAssignmentRevision => read_assignment_revision,
+}
 
 fn mixed() -> Refused {
     Problem::internal("A head of mixed kinds.").into()
@@ -164,40 +180,40 @@ async fn head<W: World, E: Endpoint>(
     Ok(ok_with_etag(&body(&row)?, row.etag))
 }
 
-pub async fn fragments<W: World>(
+async fn fragments<W: World>(
     call: Call<'_, W, routes::ListFragments>,
 ) -> Handled<routes::ListFragments> {
     heads(call, HeadKind::Fragment, HeadId::Fragment, fragment_head).await
 }
 
-pub async fn profiles<W: World>(
+async fn profiles<W: World>(
     call: Call<'_, W, routes::ListProfiles>,
 ) -> Handled<routes::ListProfiles> {
     heads(call, HeadKind::Profile, HeadId::Profile, profile_head).await
 }
 
-pub async fn assignments<W: World>(
+async fn assignments<W: World>(
     call: Call<'_, W, routes::ListAssignments>,
 ) -> Handled<routes::ListAssignments> {
     let kind = HeadKind::Assignment;
     heads(call, kind, HeadId::Assignment, assignment_head).await
 }
 
-pub async fn read_fragment<W: World>(
+async fn read_fragment<W: World>(
     call: Call<'_, W, routes::ReadFragment>,
 ) -> Handled<routes::ReadFragment> {
     let id = call.at.fragment;
     head(call, HeadId::Fragment(id), fragment_head).await
 }
 
-pub async fn read_profile<W: World>(
+async fn read_profile<W: World>(
     call: Call<'_, W, routes::ReadProfile>,
 ) -> Handled<routes::ReadProfile> {
     let id = call.at.profile;
     head(call, HeadId::Profile(id), profile_head).await
 }
 
-pub async fn read_assignment<W: World>(
+async fn read_assignment<W: World>(
     call: Call<'_, W, routes::ReadAssignment>,
 ) -> Handled<routes::ReadAssignment> {
     let id = call.at.assignment;
@@ -261,7 +277,7 @@ async fn page_of<W: World, E: Endpoint<Answer = Page<B>>, R, K: Kind, B>(
     Ok(call.paged(&page.scope, paged, |one| one.0.clone(), |one| one.1))
 }
 
-pub async fn fragment_revisions<W: World>(
+async fn fragment_revisions<W: World>(
     call: Call<'_, W, routes::ListFragmentRevisions>,
 ) -> Handled<routes::ListFragmentRevisions> {
     let of = HeadId::Fragment(call.at.fragment);
@@ -275,7 +291,7 @@ pub async fn fragment_revisions<W: World>(
     page_of(&call, page, rows, |row| row.id, fragment).await
 }
 
-pub async fn profile_revisions<W: World>(
+async fn profile_revisions<W: World>(
     call: Call<'_, W, routes::ListProfileRevisions>,
 ) -> Handled<routes::ListProfileRevisions> {
     let of = HeadId::Profile(call.at.profile);
@@ -289,7 +305,7 @@ pub async fn profile_revisions<W: World>(
     page_of(&call, page, rows, |row| row.id, profile).await
 }
 
-pub async fn assignment_revisions<W: World>(
+async fn assignment_revisions<W: World>(
     call: Call<'_, W, routes::ListAssignmentRevisions>,
 ) -> Handled<routes::ListAssignmentRevisions> {
     let of = HeadId::Assignment(call.at.assignment);
@@ -303,7 +319,7 @@ pub async fn assignment_revisions<W: World>(
     page_of(&call, page, rows, |row| row.id, assignment).await
 }
 
-pub async fn read_fragment_revision<W: World>(
+async fn read_fragment_revision<W: World>(
     call: Call<'_, W, routes::ReadFragmentRevision>,
 ) -> Handled<routes::ReadFragmentRevision> {
     let id = call.at.revision;
@@ -313,7 +329,7 @@ pub async fn read_fragment_revision<W: World>(
     Ok(ok(&fragment(&row)?))
 }
 
-pub async fn read_profile_revision<W: World>(
+async fn read_profile_revision<W: World>(
     call: Call<'_, W, routes::ReadProfileRevision>,
 ) -> Handled<routes::ReadProfileRevision> {
     let id = call.at.revision;
@@ -323,7 +339,7 @@ pub async fn read_profile_revision<W: World>(
     Ok(ok(&profile(&row)?))
 }
 
-pub async fn read_assignment_revision<W: World>(
+async fn read_assignment_revision<W: World>(
     call: Call<'_, W, routes::ReadAssignmentRevision>,
 ) -> Handled<routes::ReadAssignmentRevision> {
     let id = call.at.revision;

@@ -15,7 +15,13 @@ use std::collections::BTreeSet;
 
 use super::wire;
 use crate::call::{Call, closing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ReadPrincipals => principals,
+    RevokeIdentity => revoke,
+}
 
 /// What an operator has to see to, since the database alone cannot keep it.
 const NOTE: &str = "A database restore can remove this revocation. The deniedSubjects list of \
@@ -37,7 +43,7 @@ fn body(revoked: &IdentityRevoked) -> Result<IdentityRevocation, Refused> {
     })
 }
 
-pub async fn revoke<W: World>(
+async fn revoke<W: World>(
     mut call: Call<'_, W, routes::RevokeIdentity>,
 ) -> Handled<routes::RevokeIdentity> {
     let write = call.write().await?;
@@ -69,7 +75,7 @@ pub async fn revoke<W: World>(
 }
 
 /// What principal identifiers name, in the order asked for. A restored database may lack some.
-pub async fn principals<W: World>(
+async fn principals<W: World>(
     call: Call<'_, W, routes::ReadPrincipals>,
 ) -> Handled<routes::ReadPrincipals> {
     let asked = call.query.identifiers.iter().map(|text| text.parse());

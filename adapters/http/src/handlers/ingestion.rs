@@ -15,7 +15,16 @@ use bronzeward_words::{IngestionKind, IngestionState};
 
 use super::{said, wire};
 use crate::call::{Accepted, Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, Reply, ok};
+
+served! {
+    StartIngestion => start,
+    ListIngestions => list,
+    ReadIngestion => read,
+    TakeOverIngestion => take_over,
+    AbandonIngestion => abandon,
+}
 
 /// 503 in a process without a provider.
 pub(super) fn ingester<'a, W: World>(call: &Accepted<'a, W>) -> Result<&'a Ingester<W>, Refused> {
@@ -31,7 +40,7 @@ fn body(read: &ClaimRead) -> Result<Ingestion, Refused> {
         kind: row.kind,
         mode: row.mode,
         state: read.state,
-        review: row.review.as_deref().map(wire::word).transpose()?,
+        review: row.review,
         machine: row.machine,
         draft: row.draft,
         operation: read.operation,
@@ -43,7 +52,7 @@ fn body(read: &ClaimRead) -> Result<Ingestion, Refused> {
     })
 }
 
-pub async fn list<W: World>(
+async fn list<W: World>(
     call: Call<'_, W, routes::ListIngestions>,
 ) -> Handled<routes::ListIngestions> {
     let (machine, cluster) = (call.filter("machine")?, call.filter("cluster")?);
@@ -92,7 +101,7 @@ pub(super) async fn found<W: World>(
     closing(snapshot, found).await?.ok_or_else(missing)
 }
 
-pub async fn read<W: World>(
+async fn read<W: World>(
     call: Call<'_, W, routes::ReadIngestion>,
 ) -> Handled<routes::ReadIngestion> {
     let read = found(&call, call.at.ingestion).await?;
@@ -101,7 +110,7 @@ pub async fn read<W: World>(
     Ok(ok(&one))
 }
 
-pub async fn start<W: World>(
+async fn start<W: World>(
     mut call: Call<'_, W, routes::StartIngestion>,
 ) -> Handled<routes::StartIngestion> {
     let write = call.write().await?;
@@ -151,7 +160,7 @@ pub async fn start<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn take_over<W: World>(
+async fn take_over<W: World>(
     mut call: Call<'_, W, routes::TakeOverIngestion>,
 ) -> Handled<routes::TakeOverIngestion> {
     let id = call.at.ingestion;
@@ -173,7 +182,7 @@ pub async fn take_over<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn abandon<W: World>(
+async fn abandon<W: World>(
     mut call: Call<'_, W, routes::AbandonIngestion>,
 ) -> Handled<routes::AbandonIngestion> {
     let id = call.at.ingestion;

@@ -13,10 +13,17 @@ use bronzeward_machineconfig::text::path::Path;
 use super::ingestion::{found, handle, ingester};
 use super::{said, wire};
 use crate::call::Call;
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
 
+served! {
+    ReadIngestionReview => read,
+    MarkIngestion => mark,
+    ContinueIngestion => go_on,
+}
+
 /// The answer holds text that nobody has judged: it goes to the reviewer and nowhere else.
-pub async fn read<W: World>(
+async fn read<W: World>(
     call: Call<'_, W, routes::ReadIngestionReview>,
 ) -> Handled<routes::ReadIngestionReview> {
     let read = found(&call, call.at.ingestion).await?;
@@ -28,7 +35,7 @@ pub async fn read<W: World>(
     }))
 }
 
-pub async fn mark<W: World>(
+async fn mark<W: World>(
     mut call: Call<'_, W, routes::MarkIngestion>,
 ) -> Handled<routes::MarkIngestion> {
     let id = call.at.ingestion;
@@ -52,7 +59,7 @@ pub async fn mark<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn go_on<W: World>(
+async fn go_on<W: World>(
     mut call: Call<'_, W, routes::ContinueIngestion>,
 ) -> Handled<routes::ContinueIngestion> {
     let id = call.at.ingestion;

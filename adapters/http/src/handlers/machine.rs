@@ -27,8 +27,18 @@ use bronzeward_words::name::MachineName;
 
 use super::wire;
 use crate::call::{Call, closing, malformed, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, Reply, ok};
 use crate::{cursor, query};
+
+served! {
+    ListMachines => list,
+    ReadMachine => read,
+    CreateMachine => create,
+    ReplaceTalosEndpoint => replace_endpoint,
+    ReplaceMachineName => replace_name,
+    ReadTimeline => timeline,
+}
 
 pub(super) fn scope(state: &ScopeState) -> WireScope {
     match state {
@@ -132,9 +142,7 @@ async fn read_bodies<S: StoreReads>(
     Ok(bodies.collect())
 }
 
-pub async fn list<W: World>(
-    call: Call<'_, W, routes::ListMachines>,
-) -> Handled<routes::ListMachines> {
+async fn list<W: World>(call: Call<'_, W, routes::ListMachines>) -> Handled<routes::ListMachines> {
     let of = call.filter("cluster")?;
     let named = call.query.value("name").map(MachineName::parse);
     let named = named.transpose().map_err(malformed)?;
@@ -170,9 +178,7 @@ pub async fn list<W: World>(
     ))
 }
 
-pub async fn read<W: World>(
-    call: Call<'_, W, routes::ReadMachine>,
-) -> Handled<routes::ReadMachine> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadMachine>) -> Handled<routes::ReadMachine> {
     let id = call.at.machine;
     let (mut snapshot, _) = call.read().await?;
     let read = async {
@@ -184,7 +190,7 @@ pub async fn read<W: World>(
     Ok(ok(&body?))
 }
 
-pub async fn create<W: World>(
+async fn create<W: World>(
     mut call: Call<'_, W, routes::CreateMachine>,
 ) -> Handled<routes::CreateMachine> {
     let write = call.write().await?;
@@ -212,7 +218,7 @@ pub async fn create<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn replace_endpoint<W: World>(
+async fn replace_endpoint<W: World>(
     mut call: Call<'_, W, routes::ReplaceTalosEndpoint>,
 ) -> Handled<routes::ReplaceTalosEndpoint> {
     let machine = call.at.machine;
@@ -230,7 +236,7 @@ pub async fn replace_endpoint<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn replace_name<W: World>(
+async fn replace_name<W: World>(
     mut call: Call<'_, W, routes::ReplaceMachineName>,
 ) -> Handled<routes::ReplaceMachineName> {
     let machine = call.at.machine;
@@ -255,7 +261,7 @@ fn render<E: Route<Answer = Machine>>(
 }
 
 /// A machine's timeline, oldest or newest first, with the cursor of its newest entry.
-pub async fn timeline<W: World>(
+async fn timeline<W: World>(
     call: Call<'_, W, routes::ReadTimeline>,
 ) -> Handled<routes::ReadTimeline> {
     let machine = call.at.machine;

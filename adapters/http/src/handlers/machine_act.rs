@@ -7,7 +7,14 @@ use bronzeward_engine::world::World;
 
 use super::wire;
 use crate::call::Call;
+use crate::handlers::served;
 use crate::reply::Handled;
+
+served! {
+    FreezeMachine => freeze,
+    UnfreezeMachine => unfreeze,
+    DecommissionMachine => decommission,
+}
 
 fn body(answer: &FreezeFact) -> Wire {
     Wire {
@@ -19,7 +26,7 @@ fn body(answer: &FreezeFact) -> Wire {
     }
 }
 
-pub async fn freeze<W: World>(
+async fn freeze<W: World>(
     mut call: Call<'_, W, routes::FreezeMachine>,
 ) -> Handled<routes::FreezeMachine> {
     let machine = call.at.machine;
@@ -35,7 +42,7 @@ pub async fn freeze<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn unfreeze<W: World>(
+async fn unfreeze<W: World>(
     mut call: Call<'_, W, routes::UnfreezeMachine>,
 ) -> Handled<routes::UnfreezeMachine> {
     let machine = call.at.machine;
@@ -51,7 +58,7 @@ pub async fn unfreeze<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn decommission<W: World>(
+async fn decommission<W: World>(
     mut call: Call<'_, W, routes::DecommissionMachine>,
 ) -> Handled<routes::DecommissionMachine> {
     let machine = call.at.machine;

@@ -13,7 +13,12 @@ use bronzeward_engine::world::World;
 
 use super::wire;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::Handled;
+
+served! {
+    ListObservations => list,
+}
 
 fn body(row: &Observation) -> Result<Wire, Refused> {
     let started = &row.started;
@@ -73,7 +78,7 @@ fn body(row: &Observation) -> Result<Wire, Refused> {
     })
 }
 
-pub async fn list<W: World>(
+async fn list<W: World>(
     call: Call<'_, W, routes::ListObservations>,
 ) -> Handled<routes::ListObservations> {
     let machine = call.at.machine;

@@ -19,11 +19,17 @@ use bronzeward_engine::request::Refused;
 use bronzeward_engine::rows::OperationRow;
 use bronzeward_engine::world::World;
 use bronzeward_words::id::{Id, OperationId};
-use bronzeward_words::{OperationKind, TimelineKind};
+use bronzeward_words::{OperationKind, OperationState, TimelineKind};
 
 use super::wire;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ListOperations => list,
+    ReadOperation => read,
+}
 
 /// A stored problem as a document whose instance is its operation.
 fn error(row: &OperationRow) -> Result<Option<WireProblem>, Refused> {
@@ -133,7 +139,8 @@ pub(super) fn body(row: &OperationRow, beside: &OperationExtras) -> Result<Opera
     Ok(Operation {
         id: row.id,
         kind: row.kind,
-        state: wire::word(&row.state)?,
+        state: OperationState::parse(&row.state)
+            .ok_or_else(|| Problem::internal("An operation in an unknown state."))?,
         epoch: row.epoch,
         last_event: last_event.map(wire::count),
         owner_generation: row
@@ -174,7 +181,7 @@ async fn beside<S: StoreReads>(
     Ok(extras)
 }
 
-pub async fn list<W: World>(
+async fn list<W: World>(
     call: Call<'_, W, routes::ListOperations>,
 ) -> Handled<routes::ListOperations> {
     let filter = OperationFilter {
@@ -208,7 +215,7 @@ pub async fn list<W: World>(
     Ok(call.paged(&scope, paged, |one| one.id.to_string(), |one| one))
 }
 
-pub async fn read<W: World>(
+async fn read<W: World>(
     call: Call<'_, W, routes::ReadOperation>,
 ) -> Handled<routes::ReadOperation> {
     let id = call.at.operation;

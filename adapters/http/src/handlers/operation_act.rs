@@ -12,8 +12,14 @@ use bronzeward_engine::rows::OperationRow;
 use bronzeward_engine::world::World;
 
 use crate::call::Call;
-use crate::handlers::{machine, operation};
+use crate::handlers::{machine, operation, served};
 use crate::reply::{Handled, Reply};
+
+served! {
+    TakeOverOperation => take_over,
+    AccountAttempt => account,
+    ResolveOperation => resolve,
+}
 
 /// The operation as the act left it, and the entry that the act wrote.
 fn answered<E: Endpoint<Answer = OperationEntry>>(
@@ -33,7 +39,7 @@ fn answered<E: Endpoint<Answer = OperationEntry>>(
 }
 
 /// For the serving process's controller; 503 from a process without one.
-pub async fn take_over<W: World>(
+async fn take_over<W: World>(
     mut call: Call<'_, W, routes::TakeOverOperation>,
 ) -> Handled<routes::TakeOverOperation> {
     let id = call.at.operation;
@@ -57,7 +63,7 @@ pub async fn take_over<W: World>(
 }
 
 /// The decision that a lost answer's request can no longer land.
-pub async fn account<W: World>(
+async fn account<W: World>(
     mut call: Call<'_, W, routes::AccountAttempt>,
 ) -> Handled<routes::AccountAttempt> {
     let (operation, attempt) = (call.at.operation, call.at.attempt);
@@ -91,7 +97,7 @@ pub async fn account<W: World>(
 }
 
 /// Cancels an unresolved operation that never sent anything: the one end that a person decides.
-pub async fn resolve<W: World>(
+async fn resolve<W: World>(
     mut call: Call<'_, W, routes::ResolveOperation>,
 ) -> Handled<routes::ResolveOperation> {
     let id = call.at.operation;

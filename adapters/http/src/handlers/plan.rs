@@ -21,7 +21,15 @@ use bronzeward_words::id::PlanId;
 use super::wire;
 use crate::app::App;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ListPlans => list,
+    ReadPlan => read,
+    CreatePlan => create,
+    CancelPlan => cancel,
+}
 
 fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
     let bound: &Binding = row.plan.binding();
@@ -165,7 +173,7 @@ fn input(sent: &CreatePlan) -> Result<PlanInput, Refused> {
     })
 }
 
-pub async fn create<W: World>(
+async fn create<W: World>(
     mut call: Call<'_, W, routes::CreatePlan>,
 ) -> Handled<routes::CreatePlan> {
     let write = call.write().await?;
@@ -186,7 +194,7 @@ pub async fn create<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn list<W: World>(call: Call<'_, W, routes::ListPlans>) -> Handled<routes::ListPlans> {
+async fn list<W: World>(call: Call<'_, W, routes::ListPlans>) -> Handled<routes::ListPlans> {
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
     let page = call.page(&scope)?;
@@ -215,7 +223,7 @@ pub async fn list<W: World>(call: Call<'_, W, routes::ListPlans>) -> Handled<rou
     Ok(call.paged(&scope, paged, |plan| plan.id.to_string(), |plan| plan))
 }
 
-pub async fn read<W: World>(call: Call<'_, W, routes::ReadPlan>) -> Handled<routes::ReadPlan> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadPlan>) -> Handled<routes::ReadPlan> {
     let id = call.at.plan;
     let (mut snapshot, _) = call.read().await?;
     let read = async {
@@ -229,7 +237,7 @@ pub async fn read<W: World>(call: Call<'_, W, routes::ReadPlan>) -> Handled<rout
     Ok(ok(&read_body(&row, &beside)?))
 }
 
-pub async fn cancel<W: World>(
+async fn cancel<W: World>(
     mut call: Call<'_, W, routes::CancelPlan>,
 ) -> Handled<routes::CancelPlan> {
     let plan = call.at.plan;

@@ -10,8 +10,14 @@ use bronzeward_engine::world::World;
 
 use super::wire;
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::problem::{document, value};
 use crate::reply::{Handled, ok};
+
+served! {
+    PreviewDraft => create,
+    ReadPreview => read,
+}
 
 fn body(row: &PreviewRow, progress: &Progress) -> Result<Preview, Refused> {
     let (state, result, error) = match progress {
@@ -39,7 +45,7 @@ fn body(row: &PreviewRow, progress: &Progress) -> Result<Preview, Refused> {
     })
 }
 
-pub async fn create<W: World>(
+async fn create<W: World>(
     mut call: Call<'_, W, routes::PreviewDraft>,
 ) -> Handled<routes::PreviewDraft> {
     let write = call.write().await?;
@@ -64,9 +70,7 @@ pub async fn create<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn read<W: World>(
-    call: Call<'_, W, routes::ReadPreview>,
-) -> Handled<routes::ReadPreview> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadPreview>) -> Handled<routes::ReadPreview> {
     let (mut snapshot, _) = call.read().await?;
     let found = preview::read(&mut snapshot, call.at.preview).await;
     let (row, progress) = closing(snapshot, found).await?.ok_or_else(missing)?;

@@ -6,10 +6,14 @@ use bronzeward_engine::ports::store::OperationExtras;
 use bronzeward_engine::world::World;
 
 use crate::call::Call;
-use crate::handlers::operation;
+use crate::handlers::{operation, served};
 use crate::reply::Handled;
 
-pub async fn create<W: World>(
+served! {
+    PublishDraft => create,
+}
+
+async fn create<W: World>(
     mut call: Call<'_, W, routes::PublishDraft>,
 ) -> Handled<routes::PublishDraft> {
     let draft = call.at.draft;

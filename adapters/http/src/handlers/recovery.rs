@@ -24,8 +24,17 @@ use bronzeward_words::id::MachineId;
 use super::wire;
 use crate::app::App;
 use crate::call::{Call, closing};
-use crate::handlers::machine;
+use crate::handlers::{machine, served};
 use crate::reply::{Handled, Reply, ok};
+
+served! {
+    EnterRecovery => enter,
+    ExitRecovery => leave,
+    AccountScopes => account,
+    MarkScope => mark,
+    ReleaseScope => release,
+    ReadRecovery => read,
+}
 
 /// None in a process without the block `execution`, which is not told these lengths.
 fn settle<W: World>(app: &App<W>) -> Option<Settle> {
@@ -156,9 +165,7 @@ fn after(
     body(&status)
 }
 
-pub async fn read<W: World>(
-    call: Call<'_, W, routes::ReadRecovery>,
-) -> Handled<routes::ReadRecovery> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadRecovery>) -> Handled<routes::ReadRecovery> {
     let (mut snapshot, read) = call.read().await?;
     let installation = Installation {
         epoch: read.epoch,
@@ -176,7 +183,7 @@ fn time(at: &Timestamp, path: impl Into<String>) -> Result<DbTime, Problem> {
     })
 }
 
-pub async fn enter<W: World>(
+async fn enter<W: World>(
     mut call: Call<'_, W, routes::EnterRecovery>,
 ) -> Handled<routes::EnterRecovery> {
     let write = call.write().await?;
@@ -208,7 +215,7 @@ pub async fn enter<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn leave<W: World>(
+async fn leave<W: World>(
     mut call: Call<'_, W, routes::ExitRecovery>,
 ) -> Handled<routes::ExitRecovery> {
     let write = call.write().await?;
@@ -228,7 +235,7 @@ pub async fn leave<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn account<W: World>(
+async fn account<W: World>(
     mut call: Call<'_, W, routes::AccountScopes>,
 ) -> Handled<routes::AccountScopes> {
     let write = call.write().await?;
@@ -278,9 +285,7 @@ fn changed<E: Endpoint<Answer = ScopeChange>>(
     }
 }
 
-pub async fn mark<W: World>(
-    mut call: Call<'_, W, routes::MarkScope>,
-) -> Handled<routes::MarkScope> {
+async fn mark<W: World>(mut call: Call<'_, W, routes::MarkScope>) -> Handled<routes::MarkScope> {
     let machine = call.at.machine;
     let write = call.write().await?;
     let facts = write.body.facts.0.clone();
@@ -294,7 +299,7 @@ pub async fn mark<W: World>(
     Ok(call.answer(answer))
 }
 
-pub async fn release<W: World>(
+async fn release<W: World>(
     mut call: Call<'_, W, routes::ReleaseScope>,
 ) -> Handled<routes::ReleaseScope> {
     let machine = call.at.machine;

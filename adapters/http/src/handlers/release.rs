@@ -18,12 +18,20 @@ use bronzeward_engine::request::Refused;
 use bronzeward_engine::world::{RawSnapshot, World};
 use bronzeward_words::talos::Contract as CoreContract;
 
-use super::wire;
+use super::{cluster, wire};
 use crate::call::{Call, closing, missing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
 
+served! {
+    ListReleases => list,
+    ReadRelease => read,
+    ContinueRelease => go_on,
+    ReadReleaseReview => review,
+}
+
 fn contract(of: CoreContract) -> Result<Contract, Refused> {
-    wire::word(&of.to_string())
+    cluster::contract(&of.to_string())
 }
 
 fn source(row: &ReleaseSourceRow) -> Result<ReleaseSource, Refused> {
@@ -104,9 +112,7 @@ async fn whole<W: World>(
     Ok(each.collect())
 }
 
-pub async fn list<W: World>(
-    call: Call<'_, W, routes::ListReleases>,
-) -> Handled<routes::ListReleases> {
+async fn list<W: World>(call: Call<'_, W, routes::ListReleases>) -> Handled<routes::ListReleases> {
     let cluster = call.filter("cluster")?;
     let (mut snapshot, read) = call.read().await?;
     let scope = call.scope(read, call.order());
@@ -127,9 +133,7 @@ pub async fn list<W: World>(
     ))
 }
 
-pub async fn read<W: World>(
-    call: Call<'_, W, routes::ReadRelease>,
-) -> Handled<routes::ReadRelease> {
+async fn read<W: World>(call: Call<'_, W, routes::ReadRelease>) -> Handled<routes::ReadRelease> {
     let id = call.at.release;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
@@ -175,7 +179,7 @@ fn negative() -> Problem {
     Problem::internal("A stored position is negative.")
 }
 
-pub async fn review<W: World>(
+async fn review<W: World>(
     call: Call<'_, W, routes::ReadReleaseReview>,
 ) -> Handled<routes::ReadReleaseReview> {
     let id = call.at.release;
@@ -215,7 +219,7 @@ fn continuation(new: &NewContinuation) -> Result<ReleaseContinuation, Refused> {
 }
 
 /// The rest of a release goes on after a failure of it.
-pub async fn go_on<W: World>(
+async fn go_on<W: World>(
     mut call: Call<'_, W, routes::ContinueRelease>,
 ) -> Handled<routes::ContinueRelease> {
     let release = call.at.release;

@@ -20,7 +20,15 @@ use bronzeward_words::Role;
 
 use super::wire;
 use crate::call::{Call, closing};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
+
+served! {
+    ListActs => acts,
+    ReadIdentity => identity,
+    ReadServer => server,
+    ReadOpenApi => open_api,
+}
 
 fn act(row: &ActRow) -> Result<Act, Refused> {
     Ok(Act {
@@ -34,7 +42,7 @@ fn act(row: &ActRow) -> Result<Act, Refused> {
     })
 }
 
-pub async fn acts<W: World>(call: Call<'_, W, routes::ListActs>) -> Handled<routes::ListActs> {
+async fn acts<W: World>(call: Call<'_, W, routes::ListActs>) -> Handled<routes::ListActs> {
     let since = call.query.value("since").map(DbTime::parse_rfc3339);
     let filter = ActFilter {
         principal: call.filter("principal")?,
@@ -56,7 +64,7 @@ pub async fn acts<W: World>(call: Call<'_, W, routes::ListActs>) -> Handled<rout
     Ok(call.paged(&scope, paged, |act| act.id.to_string(), |act| act))
 }
 
-pub async fn identity<W: World>(
+async fn identity<W: World>(
     call: Call<'_, W, routes::ReadIdentity>,
 ) -> Handled<routes::ReadIdentity> {
     let who = &call.who;
@@ -80,9 +88,7 @@ pub async fn identity<W: World>(
     }))
 }
 
-pub async fn server<W: World>(
-    call: Call<'_, W, routes::ReadServer>,
-) -> Handled<routes::ReadServer> {
+async fn server<W: World>(call: Call<'_, W, routes::ReadServer>) -> Handled<routes::ReadServer> {
     let served = &call.app.served;
     let provider = call.app.ingestion.is_some();
     // In name order.
@@ -122,8 +128,6 @@ pub async fn server<W: World>(
 }
 
 /// The committed description of this API.
-pub async fn open_api<W: World>(
-    _: Call<'_, W, routes::ReadOpenApi>,
-) -> Handled<routes::ReadOpenApi> {
+async fn open_api<W: World>(_: Call<'_, W, routes::ReadOpenApi>) -> Handled<routes::ReadOpenApi> {
     Ok(ok(&openapi::document()))
 }

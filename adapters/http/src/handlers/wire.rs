@@ -9,7 +9,6 @@ use bronzeward_core::problem::{Member, Problem};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::EntryRow;
 use bronzeward_engine::request::Refused;
-use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 pub fn time(at: DbTime) -> Timestamp {
@@ -55,12 +54,6 @@ pub fn by(entry: &EntryRow) -> Result<By, Refused> {
 /// A counter that is never negative.
 pub fn count(number: i64) -> u64 {
     number.unsigned_abs()
-}
-
-/// A stored word as its wire enumeration.
-pub fn word<T: DeserializeOwned>(text: &str) -> Result<T, Refused> {
-    serde_json::from_value(Value::from(text))
-        .map_err(|_| Problem::internal("A stored word is not on the wire.").into())
 }
 
 /// An entry's data: an object of its members.

@@ -14,7 +14,8 @@ use bronzeward_core::release::StatusRow;
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
     AlertRow, AlertSubject, AlertsOf, Dependency, DependencyAlert, DependencyReads, DependencyRow,
-    DependentsOf, Find, InClasses, List, Lock, LockMode, Page, Paged, Read, VersionsOf,
+    DependencyWrites, DependentsOf, Find, InClasses, List, Lock, LockMode, Page, Paged, Read,
+    VersionsOf,
 };
 use bronzeward_words::id::{DependencyAlertId, DependencyId, ReleaseId};
 use diesel::prelude::*;
@@ -288,3 +289,5 @@ impl<M: Access> DependencyReads for PgRows<M> {
         self.monitor_row(None).await
     }
 }
+
+impl DependencyWrites for PgTx {}

@@ -11,7 +11,8 @@ use bronzeward_core::time::DbTime;
 use bronzeward_core::timeline::EntryMark;
 use bronzeward_engine::ports::node::NodeCode;
 use bronzeward_engine::ports::store::{
-    AccountedRow, AttemptsOf, EntryRow, Find, Marks, OperationExtras, OperationReads,
+    AccountedOf, AccountedRow, AttemptsOf, EntryRow, Find, Marks, OperationExtras, OperationReads,
+    OperationWrites, Read,
 };
 use bronzeward_words::TimelineKind;
 use bronzeward_words::digest::ConfigDigest;
@@ -24,7 +25,7 @@ use crate::schema::{
     accounting, attempt, observation, observation_start, operation, plan, response, timeline_event,
     use_time_check,
 };
-use crate::store::{Access, PgRows};
+use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Decode, Encode, raws};
 use crate::stored::spelling::texts;
 use crate::stored::{Loaded, Stored, loaded, stored};
@@ -120,6 +121,28 @@ impl<M: Access> Find<AttemptsOf, Attempt> for PgRows<M> {
     }
 }
 
+impl<M: Access> Read<AccountedOf, AccountedRow> for PgRows<M> {
+    async fn read(&mut self, AccountedOf(of): AccountedOf) -> Out<Option<AccountedRow>> {
+        let query = accounting::table
+            .inner_join(attempt::table)
+            .inner_join(operation::table.on(operation::id.eq(attempt::operation_id)))
+            .inner_join(plan::table.on(plan::id.nullable().eq(operation::plan_id)))
+            .filter(accounting::machine_id.eq(of.to_string()))
+            .order(operation::seq.desc())
+            .limit(1)
+            .select((operation::id, plan::configuration_digest));
+        let found: Option<(OperationId, ConfigDigest)> = self.row(query).await?;
+        let Some((of, artifact)) = found else {
+            return Ok(None);
+        };
+        Ok(Some(AccountedRow {
+            operation: of,
+            artifact,
+            attempts: self.attempts_of(&[of]).await?,
+        }))
+    }
+}
+
 impl<M: Access> OperationReads for PgRows<M> {
     async fn operation_extras(
         &mut self,
@@ -183,26 +206,6 @@ impl<M: Access> OperationReads for PgRows<M> {
         self.one(query).await
     }
 
-    async fn accounted_operation(&mut self, of: MachineId) -> Out<Option<AccountedRow>> {
-        let query = accounting::table
-            .inner_join(attempt::table)
-            .inner_join(operation::table.on(operation::id.eq(attempt::operation_id)))
-            .inner_join(plan::table.on(plan::id.nullable().eq(operation::plan_id)))
-            .filter(accounting::machine_id.eq(of.to_string()))
-            .order(operation::seq.desc())
-            .limit(1)
-            .select((operation::id, plan::configuration_digest));
-        let found: Option<(OperationId, ConfigDigest)> = self.row(query).await?;
-        let Some((of, artifact)) = found else {
-            return Ok(None);
-        };
-        Ok(Some(AccountedRow {
-            operation: of,
-            artifact,
-            attempts: self.attempts_of(&[of]).await?,
-        }))
-    }
-
     async fn ownership_moved_after(
         &mut self,
         of: OperationId,
@@ -232,3 +235,5 @@ impl<M: Access> OperationReads for PgRows<M> {
         self.row(query).await
     }
 }
+
+impl OperationWrites for PgTx {}

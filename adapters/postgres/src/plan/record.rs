@@ -79,7 +79,7 @@ pub(crate) struct Rest {
 }
 
 stored!(Rest in plan {
-    kind: operation,
+    kind,
     deadlines: (transport_deadline_s, verification_deadline_s, max_attempts),
     mode,
     try_timeout: try_timeout_s,

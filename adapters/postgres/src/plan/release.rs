@@ -7,7 +7,7 @@ use bronzeward_core::principal::authority::Contained;
 use bronzeward_core::release::{RendererRecord, TransitKey};
 use bronzeward_core::time::DbTime;
 use bronzeward_engine::ports::store::{
-    PlanReads, PlannedMachine, PlannedRelease, Read, ReleaseOrigins,
+    OriginsOf, PlanReads, PlannedMachine, PlannedRelease, Read, ReleaseOrigins,
 };
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{
@@ -110,31 +110,8 @@ impl<M: Access> PgRows<M> {
     }
 }
 
-impl<M: Access> PlanReads for PgRows<M> {
-    async fn planned_release(
-        &mut self,
-        of: ReleaseId,
-        machine: MachineId,
-    ) -> Out<Option<PlannedRelease>> {
-        let Some(row) = self.read(of).await? else {
-            return Ok(None);
-        };
-        let query = release_machine::table.find((of, machine).raw()).select((
-            release_machine::contract,
-            release_machine::machinery_version,
-            release_machine::machinery_checksum,
-            release_machine::kubernetes_version,
-        ));
-        let own: Option<Option<RendererRecord>> = self.row(query).await?;
-        Ok(Some(PlannedRelease {
-            id: row.id,
-            cluster: row.cluster,
-            renderer: own.flatten().unwrap_or(row.renderer),
-            machine: self.planned_machine(of, machine).await?,
-        }))
-    }
-
-    async fn release_origins(&mut self, of: ReleaseId) -> Out<Option<ReleaseOrigins>> {
+impl<M: Access> Read<OriginsOf, ReleaseOrigins> for PgRows<M> {
+    async fn read(&mut self, OriginsOf(of): OriginsOf) -> Out<Option<ReleaseOrigins>> {
         let query = release::table
             .find(of.to_string())
             .select((release::published_by, release::draft_id));
@@ -179,6 +156,31 @@ impl<M: Access> PlanReads for PgRows<M> {
             publisher: id(&publisher)?,
             draft: id(&draft)?,
             contained,
+        }))
+    }
+}
+
+impl<M: Access> PlanReads for PgRows<M> {
+    async fn planned_release(
+        &mut self,
+        of: ReleaseId,
+        machine: MachineId,
+    ) -> Out<Option<PlannedRelease>> {
+        let Some(row) = self.read(of).await? else {
+            return Ok(None);
+        };
+        let query = release_machine::table.find((of, machine).raw()).select((
+            release_machine::contract,
+            release_machine::machinery_version,
+            release_machine::machinery_checksum,
+            release_machine::kubernetes_version,
+        ));
+        let own: Option<Option<RendererRecord>> = self.row(query).await?;
+        Ok(Some(PlannedRelease {
+            id: row.id,
+            cluster: row.cluster,
+            renderer: own.flatten().unwrap_or(row.renderer),
+            machine: self.planned_machine(of, machine).await?,
         }))
     }
 

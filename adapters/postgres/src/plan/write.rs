@@ -2,8 +2,8 @@
 
 use bronzeward_core::plan::Approval;
 use bronzeward_engine::ports::store::{
-    ApprovalRecord, Guard, Insert, NewApprovalRevocation, NewCancellation, PlanChange, Save,
-    Written,
+    ApprovalRecord, Guard, Insert, NewApprovalRevocation, NewCancellation, PlanChange, PlanWrites,
+    Save, Written,
 };
 use bronzeward_words::id::PlanId;
 use diesel::prelude::*;
@@ -57,3 +57,5 @@ impl Insert<NewCancellation> for PgTx {
         })
     }
 }
+
+impl PlanWrites for PgTx {}

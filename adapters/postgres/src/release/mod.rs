@@ -8,16 +8,17 @@ use bronzeward_core::principal::Controller;
 use bronzeward_core::release::BoundDraft;
 use bronzeward_engine::ports::provider::Ciphertext;
 use bronzeward_engine::ports::store::{
-    CoveredRow, Find, LeftOut, LeftOutOf, List, MachinesOf, NamedSourcesOf, ObservedAfterEach,
-    Outcome, Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow, ReleaseReads,
-    ReleaseRow, ReleaseSourceRow, ReleasesOf, SourcesOf,
+    AppliedBasesIn, CoveredRow, Find, LeftOut, LeftOutOf, List, MachinesOf, NamedSourcesOf,
+    ObservedAfterEach, Outcome, Page, Paged, ProvenanceOf, ProvenanceRow, Read, ReleaseMachineRow,
+    ReleaseReads, ReleaseRow, ReleaseSourceRow, ReleaseWrites, ReleasesOf, ScopeHoldersIn,
+    SourcesOf,
 };
 use bronzeward_machineconfig::secret::reference::{Name, Version};
 use bronzeward_words::HeadKind;
 use bronzeward_words::canonical::Digest;
 use bronzeward_words::id::{
-    AssignmentRevisionId, ClusterId, FragmentRevisionId, HeadId, ImportBaseRevisionId, MachineId,
-    OperationId, ReleaseId,
+    AssignmentRevisionId, FragmentRevisionId, HeadId, ImportBaseRevisionId, MachineId, OperationId,
+    ReleaseId,
 };
 use bronzeward_words::talos::MachineType;
 use diesel::prelude::*;
@@ -31,7 +32,7 @@ use crate::schema::{
     machine, machine_state, observation, observation_start, operation, provenance, release,
     release_left_out, release_machine, release_source,
 };
-use crate::store::{Access, PgRows};
+use crate::store::{Access, PgRows, PgTx};
 use crate::stored::raw::{Decode, Encode, raws};
 use crate::stored::spelling::{parts, spelled, texts};
 use crate::stored::{Loaded, Stored, loaded, narrow, stored};
@@ -219,10 +220,10 @@ impl<M: Access> Find<ProvenanceOf, ProvenanceRow> for PgRows<M> {
     }
 }
 
-impl<M: Access> ReleaseReads for PgRows<M> {
-    async fn applied_bases(
+impl<M: Access> Find<AppliedBasesIn, (MachineId, ImportBaseRevisionId)> for PgRows<M> {
+    async fn find(
         &mut self,
-        cluster: ClusterId,
+        &AppliedBasesIn(cluster): &AppliedBasesIn,
     ) -> Out<Vec<(MachineId, ImportBaseRevisionId)>> {
         let query = machine_state::table
             .inner_join(machine::table.on(machine::id.eq(machine_state::machine_id)))
@@ -243,8 +244,13 @@ impl<M: Access> ReleaseReads for PgRows<M> {
             ));
         self.rows(query).await
     }
+}
 
-    async fn scope_holders(&mut self, cluster: ClusterId) -> Out<Vec<(MachineId, OperationId)>> {
+impl<M: Access> Find<ScopeHoldersIn, (MachineId, OperationId)> for PgRows<M> {
+    async fn find(
+        &mut self,
+        &ScopeHoldersIn(cluster): &ScopeHoldersIn,
+    ) -> Out<Vec<(MachineId, OperationId)>> {
         use operation::dsl;
         let query = dsl::operation
             .filter(dsl::cluster_id.eq(cluster.to_string()))
@@ -255,3 +261,7 @@ impl<M: Access> ReleaseReads for PgRows<M> {
         self.rows(query).await
     }
 }
+
+impl<M: Access> ReleaseReads for PgRows<M> {}
+
+impl ReleaseWrites for PgTx {}

@@ -94,7 +94,7 @@ const MUTABLE: [&str; 30] = [
     "plan_state",
     "principal",
     "rollout",
-    "staging_claim",
+    "ingestion",
 ];
 
 #[tokio::test]

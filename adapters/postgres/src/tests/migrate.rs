@@ -90,6 +90,8 @@ async fn a_head_that_an_earlier_version_left_in_its_old_layer_follows_its_fragme
     let before = run(settings.clone(), &MIGRATIONS[..2], true).await;
     assert_eq!(before, Ok(vec![1, 2]));
     let client = support::session(&database).await;
+    let as_today = "CREATE TEMPORARY VIEW ingestion AS SELECT * FROM staging_claim";
+    support::run(&client, as_today).await;
     support::inventory(&client).await;
     support::run(&client, &heads::left_behind()).await;
     assert_eq!(heads::layer(&client).await, "site");

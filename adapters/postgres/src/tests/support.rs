@@ -133,7 +133,7 @@ pub async fn inventory(client: &Client) {
         &format!(
             "INSERT INTO draft (id, cluster_id, title, etag_token, created_by, created_role, epoch)
          VALUES ('{draft}', '{cluster}', 't', '{token}', '{who}', 'author', '{epoch}');
-         INSERT INTO staging_claim (id, kind, mode, source, state, cluster_id, draft_id,
+         INSERT INTO ingestion (id, kind, mode, source, state, cluster_id, draft_id,
              principal_id, role, idempotency_key, owner, owner_gen, owner_epoch, epoch,
              lease_until, expires_at, created_at)
          VALUES ('{claim}', 'draft-update', 'transient', 'document', 'held', '{cluster}',

@@ -15,7 +15,9 @@ use bronzeward_words::rules::Rules;
 
 use crate::plan::applied;
 use crate::ports::Alert;
-use crate::ports::store::{DriftEnd, DriftOf, ObservedAfter, StoreError, StoreReads, StoreTx};
+use crate::ports::store::{
+    AccountedOf, DriftEnd, DriftOf, ObservedAfter, StoreError, StoreReads, StoreTx,
+};
 use crate::rows::MachineRow;
 use crate::timeline::Log;
 
@@ -30,7 +32,7 @@ pub(crate) async fn apply<R: Rules, T: StoreTx>(
     held: bool,
 ) -> Result<Option<Alert>, StoreError> {
     let open = log.rows.read(DriftOf(machine.id)).await?;
-    let accounted = log.rows.accounted_operation(machine.id).await?;
+    let accounted = log.rows.read(AccountedOf(machine.id)).await?;
     let later = log
         .rows
         .find(&ObservedAfter(machine.id, observation.started.basis))

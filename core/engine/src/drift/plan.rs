@@ -16,10 +16,10 @@ pub(crate) fn warned<R: Rules>(
     difference: Option<&Difference>,
     mut evidence: Member,
 ) -> Result<Member, Box<Problem>> {
-    let warning = match (cause, kind) {
-        (None, _) => None,
-        (Some(cause), PlanKind::ApplyConfig) => of_revert(cause),
-        (Some(cause), PlanKind::Adopt) => {
+    let warning = match cause {
+        None => None,
+        Some(cause) if kind.sends() => of_revert(cause),
+        Some(cause) => {
             let shown = difference.and_then(|difference| difference.shown.as_ref());
             of_adoption(rules, cause, shown.map_or(&[], |shown| &shown.changes))?
         }

@@ -131,7 +131,7 @@ impl<W: World> Requests<'_, W> {
                 problem,
                 read: Some(read),
             }),
-            Err(Failure::Unique("staging_claim_live_key")) => {
+            Err(Failure::Unique("ingestion_live_key")) => {
                 Err(Problem::conflict("The key's first request is in progress.").into())
             }
             Err(failure) => Err(before_request_problem(&failure).into()),

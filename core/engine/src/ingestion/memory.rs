@@ -21,8 +21,8 @@ use super::pipeline::provider;
 use crate::decide::Memory;
 use crate::ports::provider::{DependencyMetadata, Failure, IngestionSecrets};
 use crate::ports::store::{
-    EntriesOf, EntryKind, Find, HeadsNamed, Outcome, ProvenanceOf, Read, ReferenceFilter,
-    ReferenceRow, SourceReads, StoreError,
+    DigestKeysOf, EntriesOf, EntryKind, Find, HeadsNamed, Outcome, ProvenanceOf, Read,
+    ReferenceFilter, ReferenceRow, StoreError,
 };
 use crate::world::{RawSnapshot, World};
 use bronzeward_words::HeadKind;
@@ -47,7 +47,7 @@ impl<W: World> Memory for OfCluster<'_, W> {
         let nothing = vec![Vec::new(); texts.len()];
         let keys = self
             .ingester
-            .read(async |reads| reads.digest_keys(self.cluster).await);
+            .read(async |reads| reads.find(&DigestKeysOf(self.cluster)).await);
         let mut digests: Vec<BTreeSet<[u8; 32]>> = vec![BTreeSet::new(); texts.len()];
         // References that were made before a rotation keep the digest of that time.
         for key in keys.await? {

@@ -11,7 +11,7 @@ use bronzeward_core::request::IdempotencyKey;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, IngestionId, OperationId};
 use bronzeward_words::rules::{Rule, Rules};
-use bronzeward_words::{EventKind, IngestionState, Review};
+use bronzeward_words::{EventKind, IngestionState};
 
 use crate::ports::store::{
     Condition, Guard, JobEnd, LockMode, NewEntry, OperationChange, OperationOf, StoreError,
@@ -44,15 +44,12 @@ pub(crate) fn claim_of(
     operation: Option<OperationId>,
 ) -> Result<AnyClaim, StoreError> {
     let fault = StoreError::Fault;
-    let review = row.review.as_deref();
     let key = row.idempotency_key.as_deref();
     let common = Common {
         id: row.id,
         kind: row.kind,
         mode: row.mode,
-        review: review
-            .map(|text| Review::parse(text).ok_or(fault))
-            .transpose()?,
+        review: row.review,
         machine: row.machine,
         draft: row.draft,
         operation,

@@ -20,8 +20,8 @@ use bronzeward_words::name::MachineName;
 use bronzeward_words::rules::{Rule, Rules};
 
 use crate::ports::store::{
-    ClusterRow, EndpointChange, Insert, InsertWith, InventoryReads, LockMode, MachineBy,
-    NewCluster, NewMachine, Read, Set, Snapshot, Standing, StandingReads, Store,
+    ClusterRow, EndpointChange, Insert, InsertWith, LockMode, MachineBy, MachineReads, NewCluster,
+    NewMachine, Read, Set, Snapshot, Standing, StandingReads, Store,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests, Settled};
 use crate::rows::MachineRow;

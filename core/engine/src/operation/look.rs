@@ -21,7 +21,7 @@ use crate::machine::sighting::installed_again;
 use crate::operation::scene::Owned;
 use crate::plan::{applied, scope};
 use crate::ports::store::{
-    ApprovedAt, AssignmentOf, DriftOf, PlanRow, Snapshot, Store, StoreError, Unended,
+    AllScopes, ApprovedAt, AssignmentOf, DriftOf, PlanRow, Snapshot, Store, StoreError, Unended,
 };
 use crate::rows::OperationRow;
 use crate::world::World;
@@ -84,7 +84,7 @@ impl<W: World> Controller<W> {
     async fn read<S: Snapshot>(&self, snapshot: &mut S) -> Result<Seen, StoreError> {
         let now = snapshot.clock().await?;
         let installation = snapshot.installation().await?;
-        let scopes = snapshot.scopes().await?;
+        let scopes = snapshot.find(&AllScopes).await?;
         let unaccounted = |scope: &(_, _)| scope.1 == ScopeState::PreRestoreUnaccounted;
         let mut plans = Vec::new();
         let approved = snapshot.find(&ApprovedAt(now)).await?;

@@ -19,8 +19,8 @@ use bronzeward_words::rules::Rule;
 use crate::plan::hold::{hold_planned, hold_state, write_state};
 use crate::plan::{involved, scope};
 use crate::ports::store::{
-    ApprovalRecord, Insert, LockMode, NewHuman, NewIdentityRevocation, PlanReads, PlanRow,
-    PrincipalBy, Read, Select, StoreReads, responsible_human,
+    ApprovalRecord, Insert, LockMode, NewHuman, NewIdentityRevocation, OriginsOf, PlanReads,
+    PlanRow, PrincipalBy, Read, Select, StoreReads, responsible_human,
 };
 use crate::request::{Admitted, Answer, NotDone, Refused, Rendered, Requests};
 use crate::tx::{Abort, lock_by};
@@ -209,7 +209,7 @@ where
     S: StoreReads,
 {
     let binding = row.plan.binding();
-    let Some(origins) = reads.release_origins(binding.release).await? else {
+    let Some(origins) = reads.read(OriginsOf(binding.release)).await? else {
         return Err(Abort::Store(crate::ports::store::StoreError::Fault));
     };
     let involved = involved(binding.created_by.principal, &origins);

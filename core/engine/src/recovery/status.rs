@@ -7,8 +7,8 @@ use bronzeward_words::id::{MachineId, OperationId};
 
 use super::{AccountedScope, Settle};
 use crate::ports::store::{
-    AttemptsOf, EntryInto, ExitFrom, LastMark, MarkRow, OperationOf, RecoveryEntry, RecoveryExit,
-    StoreError, StoreReads,
+    AllScopes, AttemptsOf, EntryInto, ExitFrom, LastMark, MarkRow, OperationOf, RecoveryEntry,
+    RecoveryExit, StoreError, StoreReads,
 };
 
 /// What the current epoch has come to.
@@ -56,7 +56,7 @@ pub async fn status<S: StoreReads>(
     let entry = rows.read(EntryInto(epoch)).await?;
     let exit = rows.read(ExitFrom(epoch)).await?;
     let mut scopes = Vec::new();
-    for (machine, state) in rows.scopes().await? {
+    for (machine, state) in rows.find(&AllScopes).await? {
         let lacks = match &entry {
             Some(entry) if installation.recovery_mode => {
                 lack(rows, entry, settle, machine, state).await?

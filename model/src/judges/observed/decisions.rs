@@ -172,7 +172,7 @@ pub fn viewed(tables: &Tables, view: &Findings) -> Verdict {
         // A machine may have been written off since.
         let there = |id| {
             tables
-                .authoring
+                .machine
                 .machines
                 .get(SEEN, &id)
                 .is_some_and(|row| row.scope != ScopeState::Retired)

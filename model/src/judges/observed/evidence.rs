@@ -62,7 +62,7 @@ fn properties(tables: &Tables, modules: &ModuleSet, kind: &str, id: &str) -> Opt
         let mut assets = modules.assets.get(kind)?.iter();
         return assets.find(|asset| asset["id"] == id).cloned();
     }
-    let machines = &tables.authoring.machines;
+    let machines = &tables.machine.machines;
     let row = machines.get(SEEN, &MachineId::parse(id).ok()?)?;
     let IdentityKey::SmbiosUuid(uuid) = &row.key else {
         return None;

@@ -57,7 +57,7 @@ fn ensure(holds: bool, invariant: &'static str, of: impl Display) -> Verdict {
 /// Whether it is a service identity with one of these names.
 fn is_named(tables: &Tables, id: PrincipalId, names: &BTreeSet<String>) -> bool {
     let subject = tables
-        .authoring
+        .principal
         .principals
         .get(SEEN, &id)
         .map(|row| &row.subject);
@@ -65,6 +65,6 @@ fn is_named(tables: &Tables, id: PrincipalId, names: &BTreeSet<String>) -> bool 
 }
 
 fn is_revoked(tables: &Tables, id: PrincipalId) -> bool {
-    let row = tables.authoring.principals.get(SEEN, &id);
+    let row = tables.principal.principals.get(SEEN, &id);
     row.is_none_or(|row| row.revoked_at.is_some())
 }

@@ -47,8 +47,8 @@ fn rests(state: &State, decision: &Decision) -> bool {
 fn is_held(state: &State, decision: &Decision) -> bool {
     let (tables, terms) = (&state.db.tables, &decision.terms);
     let mut runs = tables.observed.runs.values(SEEN).map(|of| &of.run);
-    let mut operations = tables.execution.operations.values(SEEN);
-    let mut principals = tables.authoring.principals.values(SEEN);
+    let mut operations = tables.operation.operations.values(SEEN);
+    let mut principals = tables.principal.principals.values(SEEN);
     let runs_it = |id| current(tables).is_some_and(|all| is_named(tables, id, &all.runners));
     let automatic = matches!(decision.approval, Approval::Automatic { .. });
     is_paused(tables, &terms.action)

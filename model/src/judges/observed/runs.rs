@@ -20,7 +20,7 @@ use crate::judges::case::{Case, SEEN};
 use crate::judges::{Verdict, violation};
 use crate::pg::Tables;
 use crate::ports::Outside;
-use crate::store::execution::holds;
+use crate::store::job::holds;
 
 const APPROVED: &str = "a run rests on its approval";
 const NAMED: &str = "only whom the modules name runs and reads";
@@ -40,11 +40,10 @@ fn authority(tables: &Tables, terms: &Terms) -> Option<i64> {
 
 /// Whether the vertex is frozen, or waits for recovery.
 pub fn is_gated(tables: &Tables, terms: &Terms) -> bool {
-    let authoring = &tables.authoring;
     let machine = terms.subject.machine;
-    let machine = machine.and_then(|id| authoring.machines.get(SEEN, &id));
+    let machine = machine.and_then(|id| tables.machine.machines.get(SEEN, &id));
     let released = machine.is_some_and(|of| matches!(of.scope, ScopeState::Released { .. }));
-    let installation = authoring.installation.get(SEEN, &());
+    let installation = tables.request.installation.get(SEEN, &());
     let recovering = installation.is_some_and(|row| row.recovery_mode);
     machine.is_some_and(|of| of.frozen) || (recovering && !released)
 }
@@ -222,7 +221,7 @@ fn given(case: &Case<'_>, reading: &Verification) -> Verdict {
     let (tables, reader) = (case.tables, reading.reader);
     let another = run_of(tables, reading).is_some_and(|run| run.runner != reader);
     ensure(another, "nobody attests to their own work", reading.id)?;
-    let principal = tables.authoring.principals.get(SEEN, &reader);
+    let principal = tables.principal.principals.get(SEEN, &reader);
     let person = principal.is_some_and(|row| row.kind() == CallerKind::Human);
     let named = current(tables).is_some_and(|all| is_named(tables, reader, &all.readers));
     ensure(person || named, NAMED, reading.id)

@@ -28,8 +28,7 @@ use crate::store::kept::{Kept, Out, kept, read_by};
 use crate::store::statement::Key;
 
 tables! {
-    /// Modules, inputs, collections, decisions and runs.
-    Observed in observed {
+    ObservedTables in observed {
         state: () => ObservedState,
         modules: ModuleSetId => Modules,
         /// By their SHA-256.

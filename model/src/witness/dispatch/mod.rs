@@ -97,7 +97,7 @@ fn taken_over(stage: &mut Stage, play: &mut Play) -> Step {
 fn owned_by_another_start(stage: &mut Stage, play: &mut Play) -> Step {
     let other = play.desk.db.process().owner;
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         play.owned().operation,
         |operation| {
             if let Some(fence) = &mut operation.row.fence {
@@ -110,7 +110,7 @@ fn owned_by_another_start(stage: &mut Stage, play: &mut Play) -> Step {
 /// It was taken over and taken back.
 fn taken_back(stage: &mut Stage, play: &mut Play) -> Step {
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         play.owned().operation,
         |operation| {
             if let Some(fence) = &mut operation.row.fence {
@@ -123,7 +123,7 @@ fn taken_back(stage: &mut Stage, play: &mut Play) -> Step {
 /// Its row is of the epoch that a recovery entry minted.
 fn of_a_new_epoch(stage: &mut Stage, play: &mut Play) -> Step {
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         play.owned().operation,
         |operation| {
             if let Some(fence) = &mut operation.row.fence {
@@ -170,7 +170,7 @@ fn moved(stage: &mut Stage) -> Step {
         }
     })?;
     stage.alter(
-        |tables| &mut tables.authoring.machines,
+        |tables| &mut tables.machine.machines,
         subject.machine,
         |machine| machine.endpoint = other,
     )?;

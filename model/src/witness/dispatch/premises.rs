@@ -35,7 +35,7 @@ pub(super) fn revoked(stage: &mut Stage, play: &mut Play) -> Step {
 pub(super) fn approver_revoked(stage: &mut Stage, play: &mut Play) -> Step {
     let approval = play.subject.approval;
     let identity = stage.see(|tables| {
-        let record = tables.execution.approvals.get(Eye::COMMITTED, &approval);
+        let record = tables.plan.approvals.get(Eye::COMMITTED, &approval);
         record.map(|record| record.approval.approver.principal)
     });
     let identity = identity.ok_or_else(|| End::Error("no such approval".to_owned()))?;
@@ -67,7 +67,7 @@ pub(super) fn edited(stage: &mut Stage, play: &mut Play) -> Step {
 
 pub(super) fn of_another_epoch(stage: &mut Stage, play: &mut Play) -> Step {
     stage.alter(
-        |tables| &mut tables.execution.approvals,
+        |tables| &mut tables.plan.approvals,
         play.subject.approval,
         |record| {
             record.approval.epoch = EpochId::from_bits(1);
@@ -98,7 +98,7 @@ pub(super) fn frozen(stage: &mut Stage, play: &mut Play) -> Step {
 
 pub(super) fn recovering(stage: &mut Stage, _: &mut Play) -> Step {
     stage.alter(
-        |tables| &mut tables.authoring.installation,
+        |tables| &mut tables.request.installation,
         (),
         |row| row.recovery_mode = true,
     )
@@ -148,7 +148,7 @@ pub(super) fn readdressed(stage: &mut Stage, play: &mut Play) -> Step {
     play.evidence().observation.started.endpoint = other;
     let id = play.evidence().observation.started.id;
     stage.alter(
-        |tables| &mut tables.execution.observations,
+        |tables| &mut tables.node_observation.observations,
         id,
         |seen| seen.started.endpoint = other,
     )

@@ -17,7 +17,7 @@ pub(super) fn answered_to_another(stage: &mut Stage) -> Step {
 pub(super) fn of_another_start(stage: &mut Stage, sent: &Sent) -> Step {
     let other = sent.desk.db.process().owner;
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         sent.owned.operation,
         |operation| {
             if let Some(fence) = &mut operation.row.fence {
@@ -32,7 +32,7 @@ pub(super) fn answered_again(stage: &mut Stage) -> Step {
     let sent = sent(stage)?;
     answer(stage, &sent, ResponseClass::Answered)?;
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         sent.owned.operation,
         |operation| operation.row.state = "sending".to_owned(),
     )?;

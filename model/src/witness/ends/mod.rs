@@ -248,7 +248,7 @@ fn classified_in_the_row(stage: &mut Stage, most: u8, before: i64) -> Step {
     judge(stage, &sent)?;
     let (operation, machine) = (sent.owned.operation, sent.subject.machine);
     let last = stage.see(|tables| {
-        let entries = &tables.execution.timelines;
+        let entries = &tables.timeline.timelines;
         let of = entries.range(
             crate::pg::Eye::COMMITTED,
             (machine, 0)..=(machine, i64::MAX),
@@ -257,7 +257,7 @@ fn classified_in_the_row(stage: &mut Stage, most: u8, before: i64) -> Step {
     });
     let revision = TimelineRevision(last.unwrap_or(0) - before);
     stage.alter(
-        |tables| &mut tables.execution.operations,
+        |tables| &mut tables.operation.operations,
         operation,
         |operation| operation.row.classified = Some((revision, 1)),
     )?;

@@ -36,7 +36,7 @@ pub fn plans() -> String {
     for number in 1..=STANDING {
         for (plan, machine) in [(number, number), (number + 10, number)] {
             sql += &format!(
-                "INSERT INTO plan (id, cluster_id, machine_id, release_id, operation,
+                "INSERT INTO plan (id, cluster_id, machine_id, release_id, kind,
                      configuration_digest, contract, machinery_version, machinery_checksum,
                      kubernetes_version, key_name, key_version, key_created, smbios_uuid,
                      talos_cluster_id, import_base_revision_id, route, max_observation_age_s,

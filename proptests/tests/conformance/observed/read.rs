@@ -1,6 +1,7 @@
 //! Every read of observed state, for each number that a case may use.
 
 use bronzeward_core::revision::TimelineRevision;
+use bronzeward_engine::ports::store::ScopeHoldersIn;
 use bronzeward_engine::ports::store::*;
 use bronzeward_words::id::{DecisionId, ModuleSetId};
 use bronzeward_words::observed::DecisionState;
@@ -104,7 +105,7 @@ pub async fn runs<R: StoreReads>(on: &mut R) -> Answered {
         on.read(OperationOf::Scope(id(1))).await?,
         on.read(OperationOf::PlanOn(id(1))).await?,
         on.read(OperationOf::Rollout(id(1))).await?,
-        on.scope_holders(id(1)).await?,
+        on.find(&ScopeHoldersIn(id(1))).await?,
         on.scope_held_since(id(1), TimelineRevision(1)).await?,
     );
     text((

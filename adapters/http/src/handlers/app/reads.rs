@@ -14,17 +14,28 @@ use bronzeward_words::apps::{CustodyKind, MoveState};
 use super::bodies;
 use crate::call::{Accepted, Call, closing, missing};
 use crate::handlers::event::{Followed, stream};
+use crate::handlers::served;
 use crate::reply::{Handled, ok};
 use crate::{cursor, query};
+
+served! {
+    ListHosts => hosts,
+    ReadHost => host,
+    ReadStakes => stakes,
+    ListApps => list,
+    ReadApp => read,
+    ReadAppSettings => settings,
+    ReadAppTimeline => timeline,
+    ListMoves => moves,
+    ReadMove => read_move,
+}
 
 fn timing<W: AppWorld>(call: &Accepted<'_, W>) -> Timing {
     let deployment = call.app.apps.as_ref();
     deployment.map(|apps| apps.timing).unwrap_or_default()
 }
 
-pub async fn hosts<W: AppWorld>(
-    call: Call<'_, W, routes::ListHosts>,
-) -> Handled<routes::ListHosts> {
+async fn hosts<W: AppWorld>(call: Call<'_, W, routes::ListHosts>) -> Handled<routes::ListHosts> {
     let name = call.query.value("name").map(str::to_owned);
     let (filter, timing) = (HostFilter { name }, timing(&call));
     let (mut snapshot, read) = call.read().await?;
@@ -43,7 +54,7 @@ pub async fn hosts<W: AppWorld>(
     Ok(call.paged(&scope, paged, |it| it.row.id.to_string(), bodies::host))
 }
 
-pub async fn host<W: AppWorld>(call: Call<'_, W, routes::ReadHost>) -> Handled<routes::ReadHost> {
+async fn host<W: AppWorld>(call: Call<'_, W, routes::ReadHost>) -> Handled<routes::ReadHost> {
     let (id, timing) = (call.at.host, timing(&call));
     let (mut snapshot, _) = call.read().await?;
     let found = async {
@@ -59,9 +70,7 @@ pub async fn host<W: AppWorld>(call: Call<'_, W, routes::ReadHost>) -> Handled<r
     Ok(ok(&bodies::host(view)))
 }
 
-pub async fn stakes<W: AppWorld>(
-    call: Call<'_, W, routes::ReadStakes>,
-) -> Handled<routes::ReadStakes> {
+async fn stakes<W: AppWorld>(call: Call<'_, W, routes::ReadStakes>) -> Handled<routes::ReadStakes> {
     let id = call.at.host;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
@@ -74,7 +83,7 @@ pub async fn stakes<W: AppWorld>(
     Ok(ok(&bodies::stakes(stakes)))
 }
 
-pub async fn list<W: AppWorld>(call: Call<'_, W, routes::ListApps>) -> Handled<routes::ListApps> {
+async fn list<W: AppWorld>(call: Call<'_, W, routes::ListApps>) -> Handled<routes::ListApps> {
     let filter = AppFilter {
         kind: call.query.value("kind").and_then(CustodyKind::parse),
         name: call.query.value("name").map(str::to_owned),
@@ -96,7 +105,7 @@ pub async fn list<W: AppWorld>(call: Call<'_, W, routes::ListApps>) -> Handled<r
     Ok(call.paged(&scope, paged, |it| it.row.id.to_string(), bodies::app))
 }
 
-pub async fn read<W: AppWorld>(call: Call<'_, W, routes::ReadApp>) -> Handled<routes::ReadApp> {
+async fn read<W: AppWorld>(call: Call<'_, W, routes::ReadApp>) -> Handled<routes::ReadApp> {
     let id = call.at.app;
     let (mut snapshot, _) = call.read().await?;
     let found = async {
@@ -111,7 +120,7 @@ pub async fn read<W: AppWorld>(call: Call<'_, W, routes::ReadApp>) -> Handled<ro
     Ok(ok(&bodies::app(view)))
 }
 
-pub async fn settings<W: AppWorld>(
+async fn settings<W: AppWorld>(
     call: Call<'_, W, routes::ReadAppSettings>,
 ) -> Handled<routes::ReadAppSettings> {
     let (app, id) = (call.at.app, call.at.settings);
@@ -127,7 +136,7 @@ pub async fn settings<W: AppWorld>(
     Ok(ok(&bodies::settings(row)))
 }
 
-pub async fn timeline<W: AppWorld>(
+async fn timeline<W: AppWorld>(
     call: Call<'_, W, routes::ReadAppTimeline>,
 ) -> Handled<routes::ReadAppTimeline> {
     let app = call.at.app;
@@ -169,9 +178,7 @@ pub async fn timeline<W: AppWorld>(
     }))
 }
 
-pub async fn moves<W: AppWorld>(
-    call: Call<'_, W, routes::ListMoves>,
-) -> Handled<routes::ListMoves> {
+async fn moves<W: AppWorld>(call: Call<'_, W, routes::ListMoves>) -> Handled<routes::ListMoves> {
     let filter = MoveFilter {
         app: call.filter("app")?,
         host: call.filter("host")?,
@@ -186,9 +193,7 @@ pub async fn moves<W: AppWorld>(
     Ok(call.paged(&scope, paged, |it| it.id.to_string(), bodies::moving))
 }
 
-pub async fn read_move<W: AppWorld>(
-    call: Call<'_, W, routes::ReadMove>,
-) -> Handled<routes::ReadMove> {
+async fn read_move<W: AppWorld>(call: Call<'_, W, routes::ReadMove>) -> Handled<routes::ReadMove> {
     let (mut snapshot, _) = call.read().await?;
     let row = snapshot.read(call.at.id).await;
     let row: Option<MoveRow> = closing(snapshot, row).await?;

@@ -9,7 +9,21 @@ use bronzeward_words::apps::Cutover;
 
 use super::bodies;
 use crate::call::Call;
+use crate::handlers::served;
 use crate::reply::Handled;
+
+served! {
+    EnrolHost => enrol,
+    ReportHostLost => report_lost,
+    CreateApp => create,
+    ChangeAppSettings => change_settings,
+    RescueApp => rescue,
+    ClearApp => clear,
+    DeleteApp => delete,
+    RequestMove => request_move,
+    ApproveMove => approve,
+    AbortMove => abort,
+}
 
 fn other() -> Refused {
     Problem::internal("The act recorded something else than its route answers.").into()
@@ -39,7 +53,7 @@ async fn instructed<W: AppWorld, E: Endpoint<Answer = Instruction> + Sync>(
     answered(call, admitted, asked, &render).await
 }
 
-pub async fn enrol<W: AppWorld>(
+async fn enrol<W: AppWorld>(
     mut call: Call<'_, W, routes::EnrolHost>,
 ) -> Handled<routes::EnrolHost> {
     let write = call.write().await?;
@@ -56,7 +70,7 @@ pub async fn enrol<W: AppWorld>(
     answered(&call, &write.admitted, asked, &render).await
 }
 
-pub async fn report_lost<W: AppWorld>(
+async fn report_lost<W: AppWorld>(
     mut call: Call<'_, W, routes::ReportHostLost>,
 ) -> Handled<routes::ReportHostLost> {
     let write = call.write().await?;
@@ -64,7 +78,7 @@ pub async fn report_lost<W: AppWorld>(
     instructed(&call, &write.admitted, asked).await
 }
 
-pub async fn create<W: AppWorld>(
+async fn create<W: AppWorld>(
     mut call: Call<'_, W, routes::CreateApp>,
 ) -> Handled<routes::CreateApp> {
     let write = call.write().await?;
@@ -81,7 +95,7 @@ pub async fn create<W: AppWorld>(
     answered(&call, &write.admitted, asked, &render).await
 }
 
-pub async fn change_settings<W: AppWorld>(
+async fn change_settings<W: AppWorld>(
     mut call: Call<'_, W, routes::ChangeAppSettings>,
 ) -> Handled<routes::ChangeAppSettings> {
     let write = call.write().await?;
@@ -100,7 +114,7 @@ pub async fn change_settings<W: AppWorld>(
     answered(&call, &write.admitted, asked, &render).await
 }
 
-pub async fn rescue<W: AppWorld>(
+async fn rescue<W: AppWorld>(
     mut call: Call<'_, W, routes::RescueApp>,
 ) -> Handled<routes::RescueApp> {
     let write = call.write().await?;
@@ -108,15 +122,13 @@ pub async fn rescue<W: AppWorld>(
     instructed(&call, &write.admitted, asked).await
 }
 
-pub async fn clear<W: AppWorld>(
-    mut call: Call<'_, W, routes::ClearApp>,
-) -> Handled<routes::ClearApp> {
+async fn clear<W: AppWorld>(mut call: Call<'_, W, routes::ClearApp>) -> Handled<routes::ClearApp> {
     let write = call.write_nothing().await?;
     let asked = Asked::Clear(call.at.app);
     instructed(&call, &write.admitted, asked).await
 }
 
-pub async fn delete<W: AppWorld>(
+async fn delete<W: AppWorld>(
     mut call: Call<'_, W, routes::DeleteApp>,
 ) -> Handled<routes::DeleteApp> {
     let write = call.write().await?;
@@ -124,7 +136,7 @@ pub async fn delete<W: AppWorld>(
     instructed(&call, &write.admitted, asked).await
 }
 
-pub async fn request_move<W: AppWorld>(
+async fn request_move<W: AppWorld>(
     mut call: Call<'_, W, routes::RequestMove>,
 ) -> Handled<routes::RequestMove> {
     let write = call.write().await?;
@@ -143,7 +155,7 @@ pub async fn request_move<W: AppWorld>(
     answered(&call, &write.admitted, asked, &render).await
 }
 
-pub async fn approve<W: AppWorld>(
+async fn approve<W: AppWorld>(
     mut call: Call<'_, W, routes::ApproveMove>,
 ) -> Handled<routes::ApproveMove> {
     let write = call.write().await?;
@@ -151,7 +163,7 @@ pub async fn approve<W: AppWorld>(
     instructed(&call, &write.admitted, asked).await
 }
 
-pub async fn abort<W: AppWorld>(
+async fn abort<W: AppWorld>(
     mut call: Call<'_, W, routes::AbortMove>,
 ) -> Handled<routes::AbortMove> {
     let write = call.write().await?;

@@ -11,15 +11,22 @@ use bronzeward_words::id::{DecisionId, ModuleSetId};
 
 use super::item;
 use crate::call::Call;
+use crate::handlers::served;
 use crate::reply::Handled;
 
-pub async fn approve<W: World>(
+served! {
+    ApproveDecision => approve,
+    RejectDecision => reject,
+    PauseObservations => pause,
+}
+
+async fn approve<W: World>(
     call: Call<'_, W, routes::ApproveDecision>,
 ) -> Handled<routes::ApproveDecision> {
     judge(call.at.decision, true, call).await
 }
 
-pub async fn reject<W: World>(
+async fn reject<W: World>(
     call: Call<'_, W, routes::RejectDecision>,
 ) -> Handled<routes::RejectDecision> {
     judge(call.at.decision, false, call).await
@@ -41,7 +48,7 @@ where
     Ok(call.done(E::ROUTE.action, read, &item::decision(&judged)))
 }
 
-pub async fn pause<W: World>(
+async fn pause<W: World>(
     mut call: Call<'_, W, routes::PauseObservations>,
 ) -> Handled<routes::PauseObservations> {
     let (mut caller, body) = call.command().await?;

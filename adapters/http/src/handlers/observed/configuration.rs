@@ -15,8 +15,14 @@ use http::StatusCode;
 
 use crate::body;
 use crate::call::{Call, closing, missing};
-use crate::handlers::wire;
+use crate::handlers::{served, wire};
 use crate::reply::{Answered, Handled, ok};
+
+served! {
+    CreateObservationConfiguration => put_modules,
+    ListObservationConfigurations => configurations,
+    ReadObservationConfiguration => configuration,
+}
 
 fn examined(evaluator: &str, outline: &Outline) -> Configuration {
     let defined = |names: &[String], role| {
@@ -73,7 +79,7 @@ fn file((at, sent): (usize, ModuleFile)) -> Result<File, Problem> {
     })
 }
 
-pub async fn put_modules<W: World>(
+async fn put_modules<W: World>(
     mut call: Call<'_, W, routes::CreateObservationConfiguration>,
 ) -> Handled<routes::CreateObservationConfiguration> {
     let write = call.write().await?;
@@ -93,7 +99,7 @@ pub async fn put_modules<W: World>(
     Ok(call.answer(answer.await?))
 }
 
-pub async fn configurations<W: World>(
+async fn configurations<W: World>(
     call: Call<'_, W, routes::ListObservationConfigurations>,
 ) -> Handled<routes::ListObservationConfigurations> {
     let (mut snapshot, read) = call.read().await?;
@@ -109,7 +115,7 @@ pub async fn configurations<W: World>(
     ))
 }
 
-pub async fn configuration<W: World>(
+async fn configuration<W: World>(
     call: Call<'_, W, routes::ReadObservationConfiguration>,
 ) -> Handled<routes::ReadObservationConfiguration> {
     let (mut snapshot, _) = call.read().await?;

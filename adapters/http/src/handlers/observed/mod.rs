@@ -1,10 +1,10 @@
 //! Observed state: inputs, views, commands about decisions, modules and runs.
 
-mod command;
-mod configuration;
+pub(super) mod command;
+pub(super) mod configuration;
 mod item;
-mod run;
-mod view;
+pub(super) mod run;
+pub(super) mod view;
 
 use bronzeward_api::SentInput;
 use bronzeward_api::bodies::observed::Receipt;
@@ -13,15 +13,15 @@ use bronzeward_engine::observed::Submission;
 use bronzeward_engine::world::World;
 use bronzeward_machineconfig::secret::Plaintext;
 
-pub use command::{approve, pause, reject};
-pub use configuration::{configuration, configurations, put_modules};
-pub use run::{due, end, read_run, start, take, take_read};
-pub use view::{collections, decisions, differences, graphql, resources, unavailable};
-
 use crate::call::Call;
+use crate::handlers::served;
 use crate::reply::Handled;
 
-pub async fn input<W: World>(
+served! {
+    PostObservationInput => input,
+}
+
+async fn input<W: World>(
     mut call: Call<'_, W, routes::PostObservationInput>,
 ) -> Handled<routes::PostObservationInput> {
     let (caller, sent) = call.input().await?;

@@ -17,9 +17,18 @@ use bronzeward_words::observed::Take;
 
 use super::item;
 use crate::call::{Call, unreadable};
-use crate::handlers::wire;
+use crate::handlers::{served, wire};
 use crate::reply::{Handled, ok};
 use crate::{cursor, query};
+
+served! {
+    ListObservationRuns => due,
+    ReadObservationRun => read_run,
+    TakeObservationRun => take,
+    StartObservationRun => start,
+    EndObservationRun => end,
+    TakeVerificationRead => take_read,
+}
 
 /// By their SHA-256.
 type Contents = BTreeMap<String, Vec<u8>>;
@@ -92,7 +101,7 @@ fn due_item(due: DueWork) -> Due {
 }
 
 /// Without `take`, all that the caller is named for.
-pub async fn due<W: World>(
+async fn due<W: World>(
     call: Call<'_, W, routes::ListObservationRuns>,
 ) -> Handled<routes::ListObservationRuns> {
     let actor = call.actor().await?;
@@ -124,7 +133,7 @@ pub async fn due<W: World>(
     Ok(call.paged(&scope, paged, |due| due.number.to_string(), due_item))
 }
 
-pub async fn read_run<W: World>(
+async fn read_run<W: World>(
     call: Call<'_, W, routes::ReadObservationRun>,
 ) -> Handled<routes::ReadObservationRun> {
     let actor = call.actor().await?;
@@ -138,7 +147,7 @@ pub async fn read_run<W: World>(
     Ok(ok(&body(&view, Some(&view.files))))
 }
 
-pub async fn take<W: World>(
+async fn take<W: World>(
     mut call: Call<'_, W, routes::TakeObservationRun>,
 ) -> Handled<routes::TakeObservationRun> {
     let write = call.write().await?;
@@ -151,7 +160,7 @@ pub async fn take<W: World>(
     Ok(call.answer(answer.await?))
 }
 
-pub async fn start<W: World>(
+async fn start<W: World>(
     mut call: Call<'_, W, routes::StartObservationRun>,
 ) -> Handled<routes::StartObservationRun> {
     let write = call.write_nothing().await?;
@@ -163,7 +172,7 @@ pub async fn start<W: World>(
     Ok(call.answer(answer.await?))
 }
 
-pub async fn end<W: World>(
+async fn end<W: World>(
     mut call: Call<'_, W, routes::EndObservationRun>,
 ) -> Handled<routes::EndObservationRun> {
     let write = call.write().await?;
@@ -175,7 +184,7 @@ pub async fn end<W: World>(
     Ok(call.answer(answer.await?))
 }
 
-pub async fn take_read<W: World>(
+async fn take_read<W: World>(
     mut call: Call<'_, W, routes::TakeVerificationRead>,
 ) -> Handled<routes::TakeVerificationRead> {
     let write = call.write_nothing().await?;

@@ -19,29 +19,38 @@ use super::item;
 use crate::call::{Accepted, Call};
 use crate::cursor::{self, CursorKey, Scope};
 use crate::graphql::{self, Planned};
+use crate::handlers::served;
 use crate::query;
 use crate::reply::{Answered, Handled, ok};
 use crate::sent::Sent;
 
-pub async fn collections<W: World>(
+served! {
+    ListObservedCollections => collections,
+    ListObservedResources => resources,
+    ListObservedDifferences => differences,
+    ListObservedDecisions => decisions,
+    QueryObservedState => graphql,
+}
+
+async fn collections<W: World>(
     call: Call<'_, W, routes::ListObservedCollections>,
 ) -> Handled<routes::ListObservedCollections> {
     one(call, View::Collections).await
 }
 
-pub async fn resources<W: World>(
+async fn resources<W: World>(
     call: Call<'_, W, routes::ListObservedResources>,
 ) -> Handled<routes::ListObservedResources> {
     one(call, View::Resources).await
 }
 
-pub async fn differences<W: World>(
+async fn differences<W: World>(
     call: Call<'_, W, routes::ListObservedDifferences>,
 ) -> Handled<routes::ListObservedDifferences> {
     one(call, View::Differences).await
 }
 
-pub async fn decisions<W: World>(
+async fn decisions<W: World>(
     call: Call<'_, W, routes::ListObservedDecisions>,
 ) -> Handled<routes::ListObservedDecisions> {
     one(call, View::Decisions).await
@@ -55,7 +64,7 @@ async fn one<W: World, E: Endpoint>(call: Call<'_, W, E>, view: View) -> Handled
     }
 }
 
-pub async fn graphql<W: World>(
+async fn graphql<W: World>(
     mut call: Call<'_, W, routes::QueryObservedState>,
 ) -> Handled<routes::QueryObservedState> {
     let planned = match Planned::of(call.body().await?).await {

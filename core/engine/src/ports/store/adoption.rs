@@ -12,7 +12,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_words::OperationKind;
 use bronzeward_words::id::{ObservationId, OperationId};
 
-use crate::ports::store::DriftEnd;
+use crate::ports::store::{DriftEnd, Insert};
 use crate::rows::OperationRow;
 
 /// An adoption to be recorded under its machine's lock: the operation, the record, Applied and
@@ -57,3 +57,5 @@ impl NewAdoption {
         })
     }
 }
+
+pub trait AdoptionWrites: Insert<NewAdoption> {}

@@ -8,7 +8,7 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, MachineId, OperationId, ReleaseId};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Insert, Reply};
 
 /// That a release goes on after an operation of it had failed, as it is recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,3 +34,5 @@ pub trait ContinuationReads {
         releases: &BTreeSet<ReleaseId>,
     ) -> impl Reply<BTreeMap<ReleaseId, EarlierFailure>>;
 }
+
+pub trait ContinuationWrites: Insert<NewContinuation> {}

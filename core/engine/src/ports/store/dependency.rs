@@ -10,7 +10,9 @@ use bronzeward_core::release::StatusRow;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{DependencyAlertId, DependencyId, EpochId, ReleaseId};
 
-use crate::ports::store::{Dependency, Reply, Store};
+use crate::ports::store::{
+    Dependency, Find, Insert, InsertWith, List, Lock, Read, Reply, Seed, Set, Store,
+};
 
 /// A version with its latest status.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,7 +68,13 @@ pub enum MonitorStep {
     Logged(i64),
 }
 
-pub trait DependencyReads {
+pub trait DependencyReads:
+    Read<DependencyId, DependencyRow>
+    + Find<VersionsOf, StatusRow>
+    + List<InClasses, DependencyId, DependencyRow>
+    + List<DependentsOf, ReleaseId, ReleaseId>
+    + List<AlertsOf, DependencyAlertId, AlertRow>
+{
     /// The first `most` alerts after a number, each with its own.
     fn unlogged_alerts(&mut self, after: i64, most: u16)
     -> impl Reply<Vec<(i64, DependencyAlert)>>;
@@ -134,4 +142,13 @@ impl DependencyRow {
             recorded_at: self.status.recorded_at,
         }
     }
+}
+
+pub trait DependencyWrites:
+    Lock<DependencyId, DependencyRow>
+    + InsertWith<Vec<Seed>, DbTime>
+    + Set<DependencyId, Status>
+    + Insert<DependencyAlert>
+    + Set<TheMonitor, MonitorStep>
+{
 }

@@ -7,6 +7,7 @@ use bronzeward_core::revision::{Etag, EtagToken};
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ClusterId, DraftId, EpochId, ReleaseId, RevisionId};
 
+use crate::ports::store::{Find, InsertWith, List, Lock, Read, Save, Set};
 use crate::rows::{DraftRow, DraftStateRow};
 
 #[derive(Clone, Debug)]
@@ -113,4 +114,20 @@ impl DraftChange {
         let state = Some(DraftStateRow::Published(release));
         Self { token, state }
     }
+}
+
+pub trait DraftReads:
+    Read<DraftId, DraftRow>
+    + List<DraftsOf, DraftId, DraftRow>
+    + Find<EntriesOf, EntryOfDraft>
+    + Find<EntriesOfEach, (DraftId, EntryOfDraft)>
+{
+}
+
+pub trait DraftWrites:
+    Lock<DraftId, DraftRow>
+    + InsertWith<NewDraft, DbTime>
+    + Save<DraftId, DraftChange>
+    + Set<DraftId, EntryOfDraft>
+{
 }

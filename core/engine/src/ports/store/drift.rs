@@ -2,11 +2,13 @@
 //!
 //! Setting the open record again keeps a further differing observation on it.
 
-use bronzeward_core::drift::Resolution;
+use bronzeward_core::drift::{OpenDrift, Resolution};
 use bronzeward_core::principal::Signed;
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, ClusterId, MachineId};
+
+use crate::ports::store::{Insert, InsertWith, Read, Set};
 
 /// A machine's open drift record.
 pub struct DriftOf(pub MachineId);
@@ -34,3 +36,13 @@ pub struct AnnouncementRow {
 
 /// The announcement that was made last for a cluster, ended or not.
 pub struct LastAnnouncement(pub ClusterId);
+
+pub trait DriftReads: Read<DriftOf, OpenDrift> + Read<LastAnnouncement, AnnouncementRow> {}
+
+pub trait DriftWrites:
+    InsertWith<OpenDrift, DbTime>
+    + Set<MachineId, OpenDrift>
+    + Set<MachineId, DriftEnd>
+    + Insert<AnnouncementRow>
+{
+}

@@ -5,6 +5,8 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, MachineId};
 
+use crate::ports::store::Insert;
+
 /// Who froze or unfroze a machine, and when: what both facts hold beside their reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Frozen {
@@ -22,3 +24,5 @@ pub struct NewFreeze(pub Frozen, pub Option<String>);
 
 /// The fact with its reason. It unfreezes the machine, whose row is held FOR UPDATE.
 pub struct NewUnfreeze(pub Frozen, pub String);
+
+pub trait FreezeWrites: Insert<NewFreeze> + Insert<NewUnfreeze> {}

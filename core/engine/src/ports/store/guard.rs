@@ -8,7 +8,7 @@ use bronzeward_core::fence::{Fence, Generation, Owner};
 use bronzeward_words::id::EpochId;
 use bronzeward_words::rules::{Rule, Rules};
 
-/// One term of a guard. Each family of rows admits the terms whose columns it has.
+/// One term of a guard. Each table admits the terms whose columns it has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Condition {
     /// The row's revision is this one.

@@ -5,13 +5,14 @@
 
 use std::collections::BTreeSet;
 
-use bronzeward_core::head::{AssignmentContent, ProfileContent};
+use bronzeward_core::head::{AssignmentAt, AssignmentContent, ProfileContent};
 use bronzeward_core::principal::Signed;
 use bronzeward_core::revision::{Etag, EtagToken};
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::envelope::{Baseline, Kept};
 use bronzeward_machineconfig::secret::reference;
 use bronzeward_machineconfig::secret::reference::{Declaration, Declarations};
+use bronzeward_machineconfig::secret::sanitized::Sanitized;
 use bronzeward_words::canonical::DigestKey;
 use bronzeward_words::id::{
     AssignmentRevisionId, ClusterId, DraftId, EpochId, FragmentRevisionId, HeadId,
@@ -20,7 +21,7 @@ use bronzeward_words::id::{
 use bronzeward_words::name::Name;
 use bronzeward_words::{HeadKind, Layer};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Find, Insert, InsertWith, List, Read, Save};
 use crate::rows::HeadRow;
 
 /// Who wrote a revision, for which draft, when.
@@ -196,7 +197,32 @@ pub enum ReferenceFilter {
     Digests(ClusterId, BTreeSet<[u8; 32]>),
 }
 
-pub trait SourceReads {
-    /// The versions of digest keys that a cluster's references were made under.
-    fn digest_keys(&mut self, cluster: ClusterId) -> impl Reply<Vec<DigestKey>>;
+/// The versions of digest keys that a cluster's references were made under.
+pub struct DigestKeysOf(pub ClusterId);
+
+pub trait HeadReads:
+    Read<HeadId, HeadRow>
+    + Read<AssignmentOf, AssignmentAt>
+    + Find<HeadsNamed, HeadRow>
+    + List<HeadsOf, HeadId, HeadRow>
+    + List<RevisionsOf, RevisionId, RevisionId>
+    + Read<ImportBaseRevisionId, ImportBaseRow>
+    + Find<BTreeSet<ImportBaseRevisionId>, BaseText>
+    + Find<BTreeSet<FragmentRevisionId>, FragmentRevisionRow>
+    + Find<BTreeSet<ProfileRevisionId>, ProfileRevisionRow>
+    + Find<BTreeSet<AssignmentRevisionId>, AssignmentRevisionRow>
+    + Find<ReferenceFilter, ReferenceRow>
+    + Find<DigestKeysOf, DigestKey>
+{
+}
+
+pub trait HeadWrites:
+    InsertWith<Vec<NewHead>, DbTime>
+    + Save<HeadId, HeadMove>
+    + InsertWith<NewImportBase, Sanitized>
+    + InsertWith<NewFragment, Sanitized>
+    + Insert<NewProfile>
+    + Insert<NewAssignment>
+    + Insert<NewReferences>
+{
 }

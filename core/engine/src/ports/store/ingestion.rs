@@ -2,6 +2,8 @@
 //!
 //! Every write is on a claim held FOR UPDATE.
 
+use std::collections::BTreeSet;
+
 use bronzeward_core::fence::Fence;
 use bronzeward_core::principal::Signed;
 use bronzeward_core::request::IdempotencyKey;
@@ -9,14 +11,15 @@ use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::taken::Taken;
 use bronzeward_words::canonical::Digest;
-use bronzeward_words::id::{ClusterId, DraftId, IngestionId, MachineId, PrincipalId};
+use bronzeward_words::id::{ClusterId, DraftId, IngestionId, MachineId, OperationId, PrincipalId};
 use bronzeward_words::{IngestionKind, IngestionSource, IngestionState, Review, Staging};
 
 use crate::ports::provider::Ciphertext;
+use crate::ports::store::{Find, Insert, List, Lock, Read, Save};
 use crate::rows::ClaimRow;
 
 /// A claim as its start commits it: held at generation 1, in the fence's epoch.
-/// `Unique("staging_claim_live_key")` where the request has a live claim already.
+/// `Unique("ingestion_live_key")` where the request has a live claim already.
 #[derive(Clone, Debug)]
 pub struct NewClaim {
     pub id: IngestionId,
@@ -56,7 +59,7 @@ impl NewClaim {
             mode: self.mode,
             source: self.source.as_str().to_owned(),
             state: IngestionState::Held.as_str().to_owned(),
-            review: self.review.map(|review| Review::as_str(review).to_owned()),
+            review: self.review,
             cluster: self.cluster,
             draft: self.draft,
             machine: self.machine,
@@ -153,4 +156,18 @@ impl ClaimChange {
             ..Self::abandon()
         }
     }
+}
+
+pub trait IngestionReads:
+    Read<IngestionId, (ClaimRow, Option<OperationId>)>
+    + Read<ClaimOfKey, IngestionId>
+    + Find<BTreeSet<IngestionId>, ClaimRow>
+    + Find<LiveClaims, IngestionId>
+    + List<ClaimFilter, IngestionId, (ClaimRow, Option<OperationId>)>
+{
+}
+
+pub trait IngestionWrites:
+    Lock<IngestionId, ClaimRow> + Insert<NewClaim> + Save<IngestionId, ClaimChange>
+{
 }

@@ -16,6 +16,7 @@ use bronzeward_words::id::{
     ReleaseId,
 };
 
+use crate::ports::store::{Find, Insert, List, Lock, Read, Save};
 use crate::rows::OperationRow;
 
 /// A job to be recorded. Its first event is appended beside it.
@@ -243,4 +244,17 @@ impl OperationChange {
             ..Self::to(OperationState::Unresolved)
         }
     }
+}
+
+pub trait JobReads:
+    Read<OperationId, OperationRow>
+    + Read<OperationOf, OperationId>
+    + Find<Unended, OperationRow>
+    + List<OperationFilter, OperationId, OperationRow>
+{
+}
+
+pub trait JobWrites:
+    Lock<OperationId, OperationRow> + Insert<OperationRow> + Save<OperationId, OperationChange>
+{
 }

@@ -1,5 +1,7 @@
 //! Clusters, machines and their endpoints.
 
+use std::collections::BTreeSet;
+
 use bronzeward_core::machine::{Endpoint, Forwarder, IdentityKey, TalosClusterId};
 use bronzeward_core::principal::Actor;
 use bronzeward_core::recovery::scope::ScopeState;
@@ -12,7 +14,7 @@ use bronzeward_words::id::{
 };
 use bronzeward_words::name::MachineName;
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Find, Insert, InsertWith, List, Read, Reply, Set};
 use crate::rows::{AppliedRow, MachineRow, MachineStateRow};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -143,10 +145,32 @@ pub struct MachineFilter {
 /// When a cluster's machines got other endpoints, by machine and revision.
 pub struct EndpointChangesIn(pub ClusterId);
 
-pub trait InventoryReads {
+/// Every machine's recovery scope state, by identifier.
+pub struct AllScopes;
+
+pub trait MachineReads:
+    Read<ClusterId, ClusterRow>
+    + Read<TalosClusterId, ClusterId>
+    + List<AllClusters, ClusterId, ClusterRow>
+    + Read<MachineId, MachineRow>
+    + Read<MachineBy, MachineId>
+    + Find<Vec<MachineId>, MachineRow>
+    + List<MachineFilter, MachineId, MachineRow>
+    + Find<EndpointChangesIn, (MachineId, TimelineRevision)>
+    + Find<AllScopes, (MachineId, ScopeState)>
+{
     /// Whether a machine's configuration was imported into the cluster, or is being.
     fn imported_into(&mut self, cluster: ClusterId) -> impl Reply<bool>;
+}
 
-    /// Every machine's recovery scope state, by identifier.
-    fn scopes(&mut self) -> impl Reply<Vec<(MachineId, ScopeState)>>;
+pub trait MachineWrites:
+    InsertWith<NewCluster, DbTime>
+    + Set<ClusterId, TalosClusterId>
+    + Set<ClusterId, ClusterRow>
+    + InsertWith<NewMachine, DbTime>
+    + Set<MachineId, MachineName>
+    + Set<MachineId, AppliedRow>
+    + Set<BTreeSet<MachineId>, Desired>
+    + Insert<EndpointChange>
+{
 }

@@ -1,8 +1,8 @@
 //! The store port: PostgreSQL in production, a simulated database in the simulator.
 //!
-//! Records are read and written by the verbs of `verbs.rs`; `records.rs` lists them. A question
-//! that is no record has a name, in the `…Reads` trait of its feature. Nothing is decided behind
-//! this port: what a write may depend on comes in as a [`Guard`].
+//! Records are read and written by the verbs of `verbs.rs`. A feature's traits `…Reads` and
+//! `…Writes` list which record has which, and name the questions that are no record. Nothing is
+//! decided behind this port: what a write may depend on comes in as a [`Guard`].
 
 mod adoption;
 mod app;

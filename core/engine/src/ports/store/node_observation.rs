@@ -5,11 +5,12 @@
 
 use std::collections::BTreeSet;
 
+use bronzeward_core::node_observation::{Observation, Started};
 use bronzeward_core::revision::TimelineRevision;
 use bronzeward_core::time::DbTime;
-use bronzeward_words::id::{ClusterId, MachineId};
+use bronzeward_words::id::{ClusterId, MachineId, ObservationId};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Find, Insert, List, ObservedAfterEach, Read, Reply};
 
 /// A machine that may be due to be read for drift.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,11 +39,21 @@ pub enum LastObservation {
 /// [`LastObservation::OfConfiguration`] of each of these machines that has one, in no order.
 pub struct LastConfigurations(pub BTreeSet<MachineId>);
 
-pub trait ObservationReads {
+/// The end of the client certificate that the cluster's nodes were last read with.
+pub struct AccessExpiryOf(pub ClusterId);
+
+pub trait NodeObservationReads:
+    Read<ObservationId, Observation>
+    + Read<LastObservation, Observation>
+    + Find<LastConfigurations, Observation>
+    + Find<ObservedAfter, Observation>
+    + Find<ObservedAfterEach, Observation>
+    + List<ObservationsOf, ObservationId, Observation>
+    + Read<AccessExpiryOf, DbTime>
+{
     /// The machines with an Applied, not retired, that no plan's operation holds, whose
     /// [`DriftRead::last`] is `before` or earlier: the earliest first, at most `limit`.
     fn drift_reads(&mut self, before: DbTime, limit: u16) -> impl Reply<Vec<DriftRead>>;
-
-    /// The end of the client certificate that the cluster's nodes were last read with.
-    fn access_expires(&mut self, cluster: ClusterId) -> impl Reply<Option<DbTime>>;
 }
+
+pub trait NodeObservationWrites: Insert<Vec<Started>> + Insert<Vec<Observation>> {}

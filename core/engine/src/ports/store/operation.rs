@@ -18,7 +18,7 @@ use bronzeward_words::id::{
     ActId, AttemptId, DecisionId, EpochId, MachineId, ObservationId, OperationId,
 };
 
-use crate::ports::store::{EntryRow, Reply};
+use crate::ports::store::{EntryRow, Find, Insert, InsertWith, Read, Reply};
 
 /// Two positions in a machine's timeline that an operation's decisions turn on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,7 +66,9 @@ pub struct NewAccounting {
     pub at: DbTime,
 }
 
-pub trait OperationReads {
+pub struct AccountedOf(pub MachineId);
+
+pub trait OperationReads: Find<AttemptsOf, Attempt> + Read<AccountedOf, AccountedRow> {
     /// What is beside each of these operations; one without any has no place in it. As
     /// many statements for a page as for one operation.
     fn operation_extras(
@@ -83,8 +85,6 @@ pub trait OperationReads {
         machine: MachineId,
         revision: TimelineRevision,
     ) -> impl Reply<bool>;
-
-    fn accounted_operation(&mut self, machine: MachineId) -> impl Reply<Option<AccountedRow>>;
 
     /// When ownership of the operation first moved after this revision.
     fn ownership_moved_after(
@@ -143,4 +143,12 @@ impl ResponseRecord {
             by: by.clone(),
         }
     }
+}
+
+pub trait OperationWrites:
+    Insert<CheckRecord>
+    + InsertWith<Attempt, TimelineRevision>
+    + Insert<ResponseRecord>
+    + Insert<NewAccounting>
+{
 }

@@ -21,8 +21,8 @@ use bronzeward_words::id::{
     OperationId, PlanId, PrincipalId, ReleaseId,
 };
 
-use crate::ports::store::Reply;
-use crate::rows::PlanStateRow;
+use crate::ports::store::{Find, Insert, List, Lock, Read, Reply, Save};
+use crate::rows::{ApprovalRow, PlanStateRow};
 
 pub use bronzeward_core::plan::ReleaseMachineFacts;
 
@@ -78,15 +78,22 @@ pub struct PlanFilter {
     pub states: Vec<&'static str>,
 }
 
-pub trait PlanReads {
+pub struct OriginsOf(pub ReleaseId);
+
+pub trait PlanReads:
+    Read<PlanId, PlanRow>
+    + Read<MachineOfPlan, MachineId>
+    + Find<ApprovedAt, PlanRow>
+    + List<PlanFilter, PlanId, PlanRow>
+    + Read<ApprovalId, Approval>
+    + Read<OriginsOf, ReleaseOrigins>
+{
     /// A release as planning needs it, with its record of `machine`.
     fn planned_release(
         &mut self,
         release: ReleaseId,
         machine: MachineId,
     ) -> impl Reply<Option<PlannedRelease>>;
-
-    fn release_origins(&mut self, release: ReleaseId) -> impl Reply<Option<ReleaseOrigins>>;
 
     /// The plans an identity approved that are approved and unexpired at `at`, or
     /// committed to an operation that is not terminal, by machine.
@@ -222,4 +229,15 @@ impl PlanRow {
             evidence: record.evidence,
         })
     }
+}
+
+pub trait PlanWrites:
+    Lock<PlanId, PlanStateRow>
+    + Insert<PlanRecord>
+    + Save<PlanId, PlanChange>
+    + Insert<NewCancellation>
+    + Lock<ApprovalId, ApprovalRow>
+    + Insert<ApprovalRecord>
+    + Insert<NewApprovalRevocation>
+{
 }

@@ -6,6 +6,8 @@ use bronzeward_core::revision::Revision;
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{DraftId, PreviewId};
 
+use crate::ports::store::{Insert, Read};
+
 #[derive(Clone, Debug)]
 pub struct PreviewRow {
     pub id: PreviewId,
@@ -27,3 +29,7 @@ pub struct PreviewResultRow {
 }
 
 pub struct ResultOf(pub PreviewId);
+
+pub trait PreviewReads: Read<PreviewId, PreviewRow> + Read<ResultOf, PreviewResultRow> {}
+
+pub trait PreviewWrites: Insert<PreviewRow> + Insert<PreviewResultRow> {}

@@ -1,8 +1,12 @@
 //! Principals and their revocation.
 
+use std::collections::BTreeSet;
+
 use bronzeward_core::principal::{Principal, Signed, Subject};
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, PrincipalId};
+
+use crate::ports::store::{Find, Insert, Read, Set};
 
 /// What a principal is known by.
 pub enum PrincipalBy {
@@ -72,4 +76,17 @@ pub struct NewIdentityRevocation {
     pub epoch: bronzeward_words::id::EpochId,
     pub act: ActId,
     pub at: DbTime,
+}
+
+pub trait PrincipalReads:
+    Read<PrincipalBy, Principal> + Find<BTreeSet<PrincipalId>, Principal>
+{
+}
+
+pub trait PrincipalWrites:
+    Insert<NewHuman>
+    + Insert<NewServiceIdentity>
+    + Set<PrincipalId, DisplayName>
+    + Insert<NewIdentityRevocation>
+{
 }

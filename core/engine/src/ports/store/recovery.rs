@@ -13,7 +13,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_machineconfig::secret::generation::GenerationPath;
 use bronzeward_words::id::{ActId, EpochId, MachineId, ObservationId, ReleaseId};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Insert, Read, Reply, Set};
 
 /// Who decided something of a scope or of the installation, and when.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,7 +102,12 @@ pub struct NewDecommission {
     pub decided: Decided,
 }
 
-pub trait RecoveryReads {
+pub trait RecoveryReads:
+    Read<EntryInto, RecoveryEntry>
+    + Read<ExitFrom, RecoveryExit>
+    + Read<ScopeAccountingOf, TimelineRevision>
+    + Read<LastMark, MarkRow>
+{
     /// The machine's recovery readings that began after this time: the first and the last of
     /// them, by their beginning.
     fn readings_after(
@@ -138,3 +143,14 @@ pub struct LastMark(pub MachineId);
 
 /// The state that a machine's scope moves to, in this epoch.
 pub struct ScopeIn(pub ScopeState, pub EpochId);
+
+pub trait RecoveryWrites:
+    Insert<RecoveryEntry>
+    + Insert<RecoveryExit>
+    + Set<MachineId, ScopeIn>
+    + Insert<NewScopeAccounting>
+    + Insert<NewScopeMark>
+    + Insert<NewScopeRelease>
+    + Insert<NewDecommission>
+{
+}

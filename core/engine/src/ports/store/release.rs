@@ -21,7 +21,7 @@ use bronzeward_words::talos::{Contract, MachineType};
 use bronzeward_words::{Encoding, HeadKind, Platform};
 
 use crate::ports::provider::Ciphertext;
-use crate::ports::store::{DependencyRow, Reply};
+use crate::ports::store::{DependencyRow, Find, InsertWith, List, Read};
 
 /// A version of a provider's object, told apart by its creation time as a status row spells
 /// it.
@@ -311,13 +311,26 @@ pub struct LeftOutOf(pub BTreeSet<ReleaseId>);
 /// In the order in which it was written.
 pub struct ProvenanceOf(pub ReleaseId, pub MachineId);
 
-pub trait ReleaseReads {
-    /// The import base of each machine's Applied release.
-    fn applied_bases(
-        &mut self,
-        cluster: ClusterId,
-    ) -> impl Reply<Vec<(MachineId, ImportBaseRevisionId)>>;
+/// The import base of each machine's Applied release.
+pub struct AppliedBasesIn(pub ClusterId);
 
-    /// The operation that holds each machine's scope, of a cluster's machines.
-    fn scope_holders(&mut self, cluster: ClusterId) -> impl Reply<Vec<(MachineId, OperationId)>>;
+/// The operation that holds each machine's scope, of a cluster's machines.
+pub struct ScopeHoldersIn(pub ClusterId);
+
+pub trait ReleaseReads:
+    Read<ReleaseId, ReleaseRow>
+    + Read<BoundDraft, ReleaseRow>
+    + List<ReleasesOf, ReleaseId, ReleaseRow>
+    + Read<(ReleaseId, MachineId), ReleaseMachineRow>
+    + Find<MachinesOf, CoveredRow>
+    + Find<CompiledIn, CompiledRow>
+    + Find<SourcesOf, (ReleaseId, ReleaseSourceRow)>
+    + Find<NamedSourcesOf, ReleaseSourceRow>
+    + Find<LeftOutOf, (ReleaseId, LeftOut)>
+    + Find<ProvenanceOf, ProvenanceRow>
+    + Find<AppliedBasesIn, (MachineId, ImportBaseRevisionId)>
+    + Find<ScopeHoldersIn, (MachineId, OperationId)>
+{
 }
+
+pub trait ReleaseWrites: InsertWith<NewRelease, DbTime> {}

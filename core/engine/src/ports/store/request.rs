@@ -9,7 +9,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{ActId, EpochId, OperationId, PrincipalId, RequestId};
 use bronzeward_words::{CallerKind, Role};
 
-use crate::ports::store::{Reply, Snapshot, StoreError};
+use crate::ports::store::{Insert, InsertWith, List, Read, Reply, Snapshot, StoreError};
 
 /// A committed request's stored answer. `body` is the JSON text that was sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,7 +97,9 @@ impl Moment {
     }
 }
 
-pub trait RequestReads {
+pub trait RequestReads:
+    Read<RequestKey, IdempotencyRecord> + List<ActFilter, ActId, ActRow>
+{
     /// The installation's row, unlocked.
     fn installation(&mut self) -> impl Reply<Installation>;
 
@@ -107,3 +109,5 @@ pub trait RequestReads {
     /// The key cursors are sealed with.
     fn cursor_key(&mut self) -> impl Future<Output = Result<[u8; 32], StoreError>> + Send;
 }
+
+pub trait RequestWrites: Insert<Idempotent> + InsertWith<ActEntry, DbTime> {}

@@ -15,7 +15,7 @@ use bronzeward_core::time::DbTime;
 use bronzeward_words::digest::ConfigDigest;
 use bronzeward_words::id::{ActId, MachineId, ObservationId, OperationId, ReleaseId};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Find, Reply};
 
 /// What stands beside one machine's row.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -66,7 +66,7 @@ pub struct DriftRecord {
     pub at: DbTime,
 }
 
-pub trait StandingReads {
+pub trait StandingReads: Find<SightingsOf, (MachineId, Sightings)> {
     /// One entry per machine that has any of it.
     fn standings(&mut self, machines: &[MachineId]) -> impl Reply<BTreeMap<MachineId, Standing>>;
 }

@@ -11,7 +11,7 @@ use bronzeward_core::timeline::Data;
 use bronzeward_words::EventKind;
 use bronzeward_words::id::{ActId, EpochId, MachineId, OperationId, PlanId};
 
-use crate::ports::store::{Page, Reply, StoreError};
+use crate::ports::store::{List, Page, Read, Reply, StoreError};
 
 /// An entry to be appended. At least one of `actor` and `controller` is given.
 #[derive(Clone, Debug)]
@@ -110,7 +110,7 @@ pub struct TimelinePage {
     pub tail: Option<TimelineRevision>,
 }
 
-pub trait TimelineReads {
+pub trait TimelineReads: Read<LastRefusal, EntryRow> + List<EventsOf, i64, EntryRow> {
     /// The oldest entry first, unless the page asks for the newest.
     fn machine_timeline(
         &mut self,

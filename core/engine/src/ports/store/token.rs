@@ -8,7 +8,7 @@ use bronzeward_core::principal::{Principal, Roles, Subject};
 use bronzeward_core::time::DbTime;
 use bronzeward_words::id::{EpochId, PrincipalId, TokenId};
 
-use crate::ports::store::Reply;
+use crate::ports::store::{Find, InsertWith, Read, Save};
 
 /// A service identity's token as the tool lists it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,9 +25,12 @@ pub struct ListedToken {
     pub identity_revoked: bool,
 }
 
-pub trait TokenReads {
-    /// The roles of the identity's latest token, revoked or not.
-    fn latest_roles(&mut self, identity: PrincipalId) -> impl Reply<Option<Roles>>;
+/// The roles of the identity's latest token, revoked or not.
+pub struct LatestRolesOf(pub PrincipalId);
+
+pub trait TokenReads:
+    Read<TokenId, (Token, Principal)> + Find<AllTokens, ListedToken> + Read<LatestRolesOf, Roles>
+{
 }
 
 /// Every token ever issued, by its identity's name, the newest first within one.
@@ -56,3 +59,5 @@ impl ListedToken {
         })
     }
 }
+
+pub trait TokenWrites: InsertWith<Token, DbTime> + Save<TokenId, RevokedAt> {}

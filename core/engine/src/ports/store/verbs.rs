@@ -1,4 +1,4 @@
-//! What can be done with a record. Which records have which verb is listed in `records.rs`.
+//! What can be done with a record. Its feature's file lists which verbs it has.
 
 use std::collections::BTreeSet;
 use std::future::Future;

@@ -16,9 +16,8 @@ use bronzeward_words::rules::{Rule, Rules};
 use bronzeward_words::{CallerKind, Role};
 
 use crate::ports::store::{
-    AllTokens, Find, Guard, Insert, InsertWith, ListedToken, LockMode, NewHuman,
-    NewServiceIdentity, PrincipalBy, RevokedAt, Save, Snapshot, Store, StoreTx, TokenReads,
-    Written,
+    AllTokens, Find, Guard, Insert, InsertWith, LatestRolesOf, ListedToken, LockMode, NewHuman,
+    NewServiceIdentity, PrincipalBy, Read, RevokedAt, Save, Snapshot, Store, StoreTx, Written,
 };
 use crate::principal::authenticate::Access;
 use crate::rows::PrincipalRow;
@@ -137,7 +136,7 @@ impl<W: World> Tokens<'_, W> {
             let identity = row.principal.id;
             let kept = match roles {
                 Some(roles) => Some(roles.clone()),
-                None => tx.peek().latest_roles(identity).await?,
+                None => tx.peek().read(LatestRolesOf(identity)).await?,
             };
             let kept = kept.unwrap_or_default();
             let (mut acts, at) = tx.open().lock_acts(&rules).await?;

@@ -11,7 +11,9 @@ use bronzeward_words::id::{HeadId, ImportBaseRevisionId, MachineId, OperationId}
 use bronzeward_words::rules::{Rule, Rules};
 
 use super::{Commit, Refused, Under};
-use crate::ports::store::{EndpointChangesIn, LockMode, ObservedAfterEach, Seed, StoreTx};
+use crate::ports::store::{
+    AppliedBasesIn, EndpointChangesIn, LockMode, ObservedAfterEach, ScopeHoldersIn, Seed, StoreTx,
+};
 use crate::release::readings::Reading;
 use crate::release::{identity, refusal};
 use crate::rows::{DraftStateRow, MachineRow};
@@ -62,9 +64,9 @@ impl<W: World> Commit<'_, W> {
     ) -> Result<Vec<MachineCheck>, Abort<Refused>> {
         let cluster = self.snapshot.cluster.id;
         // Read by a statement after the states' locks.
-        let bases = under.tx.rows().applied_bases(cluster).await?;
+        let bases = under.tx.rows().find(&AppliedBasesIn(cluster)).await?;
         let bases: BTreeMap<MachineId, ImportBaseRevisionId> = bases.into_iter().collect();
-        let holders = under.tx.rows().scope_holders(cluster).await?;
+        let holders = under.tx.rows().find(&ScopeHoldersIn(cluster)).await?;
         let holders: BTreeMap<MachineId, OperationId> = holders.into_iter().collect();
         let changes = under.tx.rows().find(&EndpointChangesIn(cluster)).await?;
         let readdressed: BTreeMap<MachineId, TimelineRevision> = changes.into_iter().collect();

@@ -30,8 +30,9 @@ use bronzeward_words::talos::Contract;
 
 use super::{Stop, refusal};
 use crate::ports::store::{
-    ClusterRow, EntriesOf, EntryKind, EntryOfDraft, Find, LeftOut, List, MachineFilter, NewHead,
-    Page, Read, ReleaseReads, ReleaseSourceRow, Snapshot as _, Store, StoreError, VersionsOf,
+    AppliedBasesIn, ClusterRow, EntriesOf, EntryKind, EntryOfDraft, Find, LeftOut, List,
+    MachineFilter, NewHead, Page, Read, ReleaseSourceRow, Snapshot as _, Store, StoreError,
+    VersionsOf,
 };
 use crate::rows::{DraftStateRow, MachineRow};
 use crate::world::{Db, RawSnapshot, World};
@@ -293,8 +294,11 @@ async fn candidates<W: World>(
     let Some(cluster) = rows.first().map(|row| row.cluster) else {
         return Ok((BTreeMap::new(), BTreeSet::new()));
     };
-    let applied: BTreeMap<MachineId, ImportBaseRevisionId> =
-        reads.applied_bases(cluster).await?.into_iter().collect();
+    let applied: BTreeMap<MachineId, ImportBaseRevisionId> = reads
+        .find(&AppliedBasesIn(cluster))
+        .await?
+        .into_iter()
+        .collect();
     let mut changed = BTreeSet::new();
     let mut candidates = BTreeMap::new();
     for row in rows {

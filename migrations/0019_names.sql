@@ -25,3 +25,13 @@ END $$;
 ALTER TABLE plan RENAME COLUMN operation TO kind;
 ALTER TABLE plan RENAME CONSTRAINT plan_operation_check TO plan_kind_check;
 ALTER TABLE plan RENAME CONSTRAINT plan_operation TO plan_terms;
+
+-- Only PostgreSQL 18 and later give NOT NULL a name.
+DO $$
+BEGIN
+    IF EXISTS (SELECT FROM pg_constraint
+        WHERE conrelid = 'plan'::regclass AND conname = 'plan_operation_not_null')
+    THEN
+        ALTER TABLE plan RENAME CONSTRAINT plan_operation_not_null TO plan_kind_not_null;
+    END IF;
+END $$;

@@ -188,8 +188,9 @@ rules! {
     AssignmentHeadShared: Lock, masked by MachineRowLock;
     /// Without it a plan's state moves between an act's look at it and its commit.
     PlanStateLock: Lock, masked by MachineRowLock RevisionUnchanged;
-    /// Without it two commitments of one cluster both find the rollout free.
-    RolloutLock: Lock, masked by OneHolderPerRollout;
+    /// Without it two commitments of one cluster both find the rollout free, and the later one
+    /// passes the index if the earlier has failed by then.
+    RolloutLock: Lock;
 
     // ---- dispatch ----
 

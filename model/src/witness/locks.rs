@@ -3,12 +3,14 @@
 
 use std::sync::Arc;
 
+use bronzeward_core::operation::attempt::ResponseClass;
 use bronzeward_core::problem::Problem;
 use bronzeward_core::recovery::scope::ScopeState;
 use bronzeward_core::time::Span;
 use bronzeward_engine::machine::MachineInput;
 use bronzeward_engine::operation::attempt::record_attempt;
 use bronzeward_engine::operation::commitment::commit;
+use bronzeward_engine::ports::node::{ApplyAnswer, NodeCode};
 use bronzeward_engine::ports::store::{Lock, LockMode, Store as _, StoreTx as _};
 use bronzeward_engine::release::job;
 use bronzeward_words::PlanKind;
@@ -235,6 +237,31 @@ fn two_commitments(stage: &mut Stage) -> Step {
     stage.finish(&beside).map(drop)
 }
 
+/// Under one commitment another is made, sent, and refused by its node: the index is free again.
+fn overtaken_by_a_refusal(stage: &mut Stage) -> Step {
+    let (first, second) = (stage.server()?, stage.server()?);
+    let subjects = stage.subjects()?;
+    let [one, other, ..] = subjects.as_slice() else {
+        return Err(End::Error("two approved plans".to_owned()));
+    };
+    let evidence = stage.gather(&second, other, None)?;
+    let begun = committing(stage, &first, one)?;
+    let (of, plan, given) = (Arc::clone(&second), other.plan, evidence.clone());
+    let beside = stage.begin(second.id, async move {
+        commit(&of.db, plan, &given, of.db.mint(), LEASE).await.ok()
+    });
+    stage.a_while()?;
+    if let Some(owned) = beside.take().flatten()
+        && let Some(permit) = stage.attempt(&second, &owned, &evidence)?
+    {
+        let (class, code) = (ResponseClass::RefusedValidation, NodeCode::grpc(3));
+        let attempt = permit.get().attempt().id;
+        stage.answer(&second, &owned, attempt, ApplyAnswer { class, code })?;
+    }
+    stage.let_go(&first);
+    stage.finish(&begun).map(drop)
+}
+
 /// A plan is cancelled under a commitment that has looked at its state.
 fn cancelled_while_committed(stage: &mut Stage) -> Step {
     let (desk, server) = (stage.server()?, stage.server()?);
@@ -337,6 +364,8 @@ pub const WITNESSES: &[Witness] = rows! {
         "the assignment is the bound one", reassigned_while_committed;
     "two commitments of a rollout at once", [RolloutLock OneHolderPerRollout], ROLLOUT,
         two_commitments;
+    "a commitment overtaken by a refusal", [RolloutLock],
+        "after a failure the rest of its release waits", overtaken_by_a_refusal;
     "cancelled while it is committed", [PlanStateLock MachineRowLock RevisionUnchanged],
         "a plan's states", cancelled_while_committed;
     "cancelled while it is committed, by the guard",

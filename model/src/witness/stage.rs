@@ -53,7 +53,8 @@ pub struct Stage {
 pub struct Pending<T>(Arc<Mutex<Option<T>>>);
 
 impl<T> Pending<T> {
-    fn take(&self) -> Option<T> {
+    /// The value, if the work has ended.
+    pub fn take(&self) -> Option<T> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
 

@@ -126,6 +126,19 @@ pub(crate) fn value(member: &Member) -> Value {
     }
 }
 
+/// [`value`] without a copy of any text.
+pub(crate) fn into_value(member: Member) -> Value {
+    match member {
+        Member::Text(text) => Value::String(text),
+        Member::List(items) => items.into_iter().map(into_value).collect(),
+        Member::Object(inner) => inner
+            .into_iter()
+            .map(|(name, member)| (name, into_value(member)))
+            .collect(),
+        Member::Null | Member::Bool(_) | Member::Number(_) => value(&member),
+    }
+}
+
 /// Whether the request of a 401 carried a credential (RFC 6750 §3).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Challenge {

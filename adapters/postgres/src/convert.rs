@@ -38,18 +38,18 @@ pub(crate) fn json(member: &Member) -> serde_json::Value {
     }
 }
 
-pub(crate) fn member(value: &serde_json::Value) -> Out<Member> {
+pub(crate) fn member(value: serde_json::Value) -> Out<Member> {
     use serde_json::Value;
     Ok(match value {
         Value::Null => Member::Null,
-        Value::Bool(value) => Member::Bool(*value),
+        Value::Bool(value) => Member::Bool(value),
         Value::Number(number) => Member::Number(number.as_i64().ok_or_else(fault)?),
-        Value::String(text) => Member::Text(text.clone()),
-        Value::Array(items) => Member::List(items.iter().map(member).collect::<Out<_>>()?),
+        Value::String(text) => Member::Text(text),
+        Value::Array(items) => Member::List(items.into_iter().map(member).collect::<Out<_>>()?),
         Value::Object(members) => Member::Object(
             members
-                .iter()
-                .map(|(name, value)| Ok((name.clone(), member(value)?)))
+                .into_iter()
+                .map(|(name, value)| Ok((name, member(value)?)))
                 .collect::<Out<_>>()?,
         ),
     })

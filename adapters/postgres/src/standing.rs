@@ -70,7 +70,6 @@ struct UnseenRecord {
 impl<M: Access> StandingReads for PgRows<M> {
     async fn standings(&mut self, machines: &[MachineId]) -> Out<BTreeMap<MachineId, Standing>> {
         let of: Vec<String> = machines.iter().map(ToString::to_string).collect();
-        let mut found: BTreeMap<MachineId, Standing> = BTreeMap::new();
 
         let named = release_machine::release_id.nullable();
         let named = named
@@ -85,11 +84,7 @@ impl<M: Access> StandingReads for PgRows<M> {
                 release_machine::release_id,
                 release_machine::configuration_digest,
             ));
-        let artifacts: Vec<(MachineId, ReleaseId, ConfigDigest)> = self.rows(query).await?;
-        for (machine, release, artifact) in artifacts {
-            let standing = found.entry(machine).or_default();
-            standing.artifacts.insert(release, artifact);
-        }
+        let artifacts = self.ask(query)?;
 
         let latest = diesel::dsl::sql::<Bool>(LATEST_CONFIGURATIONS)
             .bind::<Array<Text>, _>(of.clone())
@@ -106,21 +101,7 @@ impl<M: Access> StandingReads for PgRows<M> {
                 ),
                 DifferenceColumns::COLUMNS,
             ));
-        type Shown = (
-            MachineId,
-            (ObservationId, ConfigDigest, DbTime),
-            DifferenceColumns,
-        );
-        for (machine, (observation, digest, at), how) in self.rows::<Shown, _>(query).await? {
-            let spelling_of = how.difference().and_then(TextDifference::spelling_of);
-            let seen = Seen {
-                observation,
-                digest,
-                spelling_of,
-                at,
-            };
-            found.entry(machine).or_default().observed = Some(seen);
-        }
+        let shown = self.ask(query)?;
 
         let last = observation::id.eq(drift_record::last_observation_id);
         let query = drift_record::table
@@ -131,13 +112,7 @@ impl<M: Access> StandingReads for PgRows<M> {
                 drift_record::machine_id,
                 (DriftRecord::COLUMNS, DifferenceColumns::COLUMNS),
             ));
-        type Drifted = (String, (Loaded<DriftRecord>, Loaded<DifferenceColumns>));
-        let open: Vec<Drifted> = self.load(query).await?;
-        for (machine, (record, last)) in open {
-            let last = DifferenceColumns::decode(last)?.difference();
-            let drift = DriftRecord::decode((record, last.and_then(|last| last.cause)))?;
-            found.entry(id(&machine)?).or_default().drift = Some(drift);
-        }
+        let open = self.tx.ask(query)?;
 
         let query = scope_freeze::table
             .inner_join(machine::table)
@@ -146,12 +121,44 @@ impl<M: Access> StandingReads for PgRows<M> {
             .distinct_on(scope_freeze::machine_id)
             .order((scope_freeze::machine_id, scope_freeze::revision.desc()))
             .select((scope_freeze::machine_id, FreezeRecord::COLUMNS));
-        for (machine, freeze) in self.rows::<(MachineId, FreezeRecord), _>(query).await? {
-            found.entry(machine).or_default().freeze = Some(freeze);
-        }
+        let freezes = self.ask(query)?;
 
         let query = diesel::sql_query(UNSEEN).bind::<Array<Text>, _>(of);
         let unseen: Vec<UnseenRecord> = self.load(query).await?;
+
+        let mut found: BTreeMap<MachineId, Standing> = BTreeMap::new();
+        let artifacts: Vec<(MachineId, ReleaseId, ConfigDigest)> = self.answer(artifacts).await?;
+        for (machine, release, artifact) in artifacts {
+            let standing = found.entry(machine).or_default();
+            standing.artifacts.insert(release, artifact);
+        }
+        type Shown = (
+            MachineId,
+            (ObservationId, ConfigDigest, DbTime),
+            DifferenceColumns,
+        );
+        let shown: Vec<Shown> = self.answer(shown).await?;
+        for (machine, (observation, digest, at), how) in shown {
+            let spelling_of = how.difference().and_then(TextDifference::spelling_of);
+            let seen = Seen {
+                observation,
+                digest,
+                spelling_of,
+                at,
+            };
+            found.entry(machine).or_default().observed = Some(seen);
+        }
+        type Drifted = (String, (Loaded<DriftRecord>, Loaded<DifferenceColumns>));
+        let open: Vec<Drifted> = self.tx.answer(open).await?;
+        for (machine, (record, last)) in open {
+            let last = DifferenceColumns::decode(last)?.difference();
+            let drift = DriftRecord::decode((record, last.and_then(|last| last.cause)))?;
+            found.entry(id(&machine)?).or_default().drift = Some(drift);
+        }
+        let freezes: Vec<(MachineId, FreezeRecord)> = self.answer(freezes).await?;
+        for (machine, freeze) in freezes {
+            found.entry(machine).or_default().freeze = Some(freeze);
+        }
         for row in unseen {
             found.entry(id(&row.machine)?).or_default().unseen = Some(Unseen {
                 observation: id(&row.observation)?,

@@ -8,7 +8,7 @@ use bronzeward_api::bodies::plan::{
 use bronzeward_api::routes;
 use bronzeward_core::plan::waiting::Waiting;
 use bronzeward_core::plan::{AnyPlan, Binding, PlanDefaults, PlanLimits, Requested};
-use bronzeward_core::problem::Problem;
+use bronzeward_core::problem::{Member, Problem};
 use bronzeward_engine::operation::adoption::refusals;
 use bronzeward_engine::plan::{self, waiting};
 use bronzeward_engine::plan::{PlanInput, Planner, PlansAsked};
@@ -31,7 +31,7 @@ served! {
     CancelPlan => cancel,
 }
 
-fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
+fn body(row: PlanRow) -> Result<WirePlan, Refused> {
     let bound: &Binding = row.plan.binding();
     let deadlines = bound.deadlines();
     let delivery = bound.delivery;
@@ -73,7 +73,7 @@ fn body(row: &PlanRow) -> Result<WirePlan, Refused> {
         allow_two_etcd_members: delivery
             .control_plane
             .then_some(delivery.allow_two_etcd_members),
-        evidence: evidence(row)?,
+        evidence: evidence(row.evidence)?,
         created_by: wire::acting(bound.created_by),
         created_at: wire::time(bound.created_at),
         expires_at: wire::time(bound.expires_at),
@@ -107,7 +107,7 @@ fn refusal(entry: &EntryRow) -> PlanRefusal {
     }
 }
 
-fn read_body(row: &PlanRow, beside: &Beside) -> Result<WirePlan, Refused> {
+fn read_body(row: PlanRow, beside: &Beside) -> Result<WirePlan, Refused> {
     let id = row.plan.binding().id;
     Ok(WirePlan {
         waiting_for: beside.waiting.get(&id).map(wire::waiting),
@@ -127,8 +127,8 @@ fn state(plan: &AnyPlan) -> PlanState {
     }
 }
 
-fn evidence(row: &PlanRow) -> Result<PlanEvidence, Refused> {
-    serde_json::from_value(crate::problem::value(&row.evidence))
+fn evidence(stored: Member) -> Result<PlanEvidence, Refused> {
+    serde_json::from_value(crate::problem::into_value(stored))
         .map_err(|_| Problem::internal("A plan's evidence has no wire form.").into())
 }
 
@@ -188,7 +188,7 @@ async fn create<W: World>(
     let answer = planner
         .create_plan(&write.admitted, &input, |row| {
             let plan = row.plan.binding().id;
-            reply.at(routes::ReadPlan { plan }, body(row))
+            reply.at(routes::ReadPlan { plan }, body(row.clone()))
         })
         .await?;
     Ok(call.answer(answer))
@@ -213,7 +213,7 @@ async fn list<W: World>(call: Call<'_, W, routes::ListPlans>) -> Handled<routes:
     let (paged, beside) = closing(snapshot, read).await?;
     let items = paged
         .items
-        .iter()
+        .into_iter()
         .map(|row| read_body(row, &beside))
         .collect::<Result<Vec<_>, _>>()?;
     let paged = Paged {
@@ -234,7 +234,7 @@ async fn read<W: World>(call: Call<'_, W, routes::ReadPlan>) -> Handled<routes::
     let read = read.await;
     let (row, beside) = closing(snapshot, read).await?;
     let row = row.ok_or_else(missing)?;
-    Ok(ok(&read_body(&row, &beside)?))
+    Ok(ok(&read_body(row, &beside)?))
 }
 
 async fn cancel<W: World>(

@@ -122,7 +122,7 @@ spelled! {
     EtagToken as String, |it| it.to_string(), |text| Self::parse(&text);
     Endpoint as String, |it| it.to_string(), |text| Self::parse(&text).ok();
     Contract as String, |it| it.to_string(), |text| Self::parse(&text);
-    Member as Value, |it| json(it), |value| Some(member(&value)?);
+    Member as Value, |it| json(it), |value| Some(member(value)?);
     BTreeMap<String, String> as Value, |it| Value::from_iter(it.clone()), |value| {
         serde_json::from_value(value).ok()
     };

@@ -8,7 +8,7 @@ use bronzeward_client::api::{Whole, routes};
 use bronzeward_client::settling::{self, Settling};
 use bronzeward_client::wording;
 use bronzeward_words::id::{AttemptId, OperationId};
-use bronzeward_words::{OperationKind, PlanState, TimelineKind};
+use bronzeward_words::{PlanState, TimelineKind};
 use clap::{Args, Subcommand};
 
 use super::common::{Confirmation, Listing, NEWEST, Reason, Record, Stated, rows};
@@ -72,12 +72,9 @@ fn find(s: &Session, given: &Record) -> Done<Got<Operation>> {
 
 /// As `sending to worker-07`.
 pub fn doing(s: &Session, operation: &Operation) -> String {
-    let kind = wording::operation_kind(operation.kind);
-    match (operation.subject.machine, operation.kind) {
-        (Some(machine), OperationKind::ApplyConfig) => format!("{kind} to {}", s.called(machine)),
-        (Some(machine), OperationKind::Action) => format!("{kind} for {}", s.called(machine)),
-        (Some(machine), _) => format!("{kind} {}", s.called(machine)),
-        (None, _) => kind.to_owned(),
+    match operation.subject.machine {
+        Some(machine) => wording::operation_on(operation.kind, &s.called(machine)),
+        None => wording::operation_kind(operation.kind).to_owned(),
     }
 }
 

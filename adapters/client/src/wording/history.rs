@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 
 use super::observed::decision_state;
 use super::problems::told;
+use super::states::planned;
 use super::{operation_state, purpose, recovery_state, unread};
 
 pub fn entry(entry: &TimelineEntry) -> String {
@@ -51,10 +52,7 @@ fn happened(kind: Kind, data: &Value) -> String {
     let of = |member: &str| told(&data[member]);
     let state = |member| OperationState::parse(&of(member)).map_or("goes on", operation_state);
     let fixed = match kind {
-        Kind::Plan if of("operation") == PlanKind::Adopt.as_str() => {
-            "planned to accept what it has"
-        }
-        Kind::Plan => "change planned",
+        Kind::Plan => PlanKind::parse(&of("operation")).map_or("change planned", planned),
         Kind::Approval if of("selfApproval").is_empty() => "plan approved",
         Kind::Approval => "plan approved, as own work",
         Kind::ApprovalRevocation => "approval revoked",

@@ -32,6 +32,14 @@ pub const fn plan_kind(plan: &Plan) -> &'static str {
     }
 }
 
+/// In a machine's timeline.
+pub(super) const fn planned(kind: PlanKind) -> &'static str {
+    match kind {
+        PlanKind::Adopt => "planned to accept what it has",
+        PlanKind::ApplyConfig => "change planned",
+    }
+}
+
 pub const fn plan_state(state: PlanState) -> &'static str {
     match state {
         PlanState::Proposed => "waits for approval",
@@ -87,6 +95,17 @@ pub const fn operation_kind(kind: OperationKind) -> &'static str {
         OperationKind::ApplyConfig => "sending",
         OperationKind::Adopt => "accepting",
         OperationKind::Action => "running an action",
+    }
+}
+
+/// As `sending to worker-07`.
+pub fn operation_on(kind: OperationKind, machine: &str) -> String {
+    let doing = operation_kind(kind);
+    match kind {
+        OperationKind::Adopt => format!("{doing} what {machine} has"),
+        OperationKind::Action => format!("{doing} for {machine}"),
+        kind if kind.sends() => format!("{doing} to {machine}"),
+        _ => format!("{doing} {machine}"),
     }
 }
 

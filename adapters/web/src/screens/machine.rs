@@ -48,15 +48,14 @@ pub async fn show(visit: Visit) -> Result<Page> {
     let id: MachineId = visit.at(2)?;
     // In the order in which a change moves, so that a later read has what an earlier one lacks.
     let plans = change::open_plans(&visit, id.as_str()).await?;
-    let sending = [
-        ("machine", id.as_str()),
-        ("kind", OperationKind::ApplyConfig.as_str()),
-    ];
-    let last = visit
-        .page(routes::ListOperations, &sending, "", 1)
-        .await?
-        .items
-        .pop();
+    let mut sent = Vec::new();
+    for kind in OperationKind::ALL.into_iter().filter(|kind| kind.sends()) {
+        let filters = [("machine", id.as_str()), ("kind", kind.as_str())];
+        let newest = visit.page(routes::ListOperations, &filters, "", 1);
+        sent.extend(newest.await?.items);
+    }
+    let sent = sent.into_iter();
+    let last = sent.max_by_key(|one| show::instant(&one.created_at));
     let (mut machine, mut names, timeline, readings, mut decisions) = tokio::try_join!(
         visit.read(routes::ReadMachine::new(id)),
         Names::read(&visit),

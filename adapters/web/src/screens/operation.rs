@@ -65,11 +65,9 @@ pub async fn show(visit: Visit) -> Result<Page> {
         .machine
         .map(|id| names.of(&id))
         .unwrap_or_default();
-    let title = match operation.kind {
-        OperationKind::ApplyConfig => format!("Sending to {machine}"),
-        OperationKind::Adopt => format!("Accepting what {machine} has"),
-        OperationKind::Action if !machine.is_empty() => format!("Running an action for {machine}"),
-        kind => show::capital(wording::operation_kind(kind)),
+    let title = match machine.is_empty() {
+        true => show::capital(wording::operation_kind(operation.kind)),
+        false => show::capital(&wording::operation_on(operation.kind, &machine)),
     };
     // Readings are no events of the operation.
     let soon = matches!(lost, Some((_, Settling::From(at))) if show::is_near(at));

@@ -18,7 +18,7 @@ use clap::Subcommand;
 
 use crate::commands::ConfigFile;
 use crate::config::{Apps, Config};
-use crate::parts::{Bells, LoggedAlerts, Real};
+use crate::parts::{Alerts, Bells, Real};
 use crate::power::PowerProgram;
 use crate::run::{ServeError, part};
 
@@ -41,6 +41,7 @@ pub(crate) async fn run<R: Rules, D: Renderer + 'static>(
     apps: &Apps,
     db: &Db<Real<R, D>>,
     bells: &Arc<Bells>,
+    alerts: &Arc<Alerts>,
     shutdown: &Shutdown,
 ) -> Result<Deployment, ServeError> {
     let (timing, bucket) = (apps.lengths()?, Arc::new(apps.bucket()?));
@@ -50,7 +51,7 @@ pub(crate) async fn run<R: Rules, D: Renderer + 'static>(
     };
     let ledger = AppLedger {
         db: db.clone(),
-        alerts: Arc::new(LoggedAlerts),
+        alerts: Arc::clone(alerts),
     };
     let options = Options {
         timing,

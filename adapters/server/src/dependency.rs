@@ -12,7 +12,7 @@ use bronzeward_words::rules::Rules;
 
 use crate::config::Config;
 use crate::config::provider::Identity;
-use crate::parts::{LoggedAlerts, Real, SystemTimer};
+use crate::parts::{Alerts, Real, SystemTimer};
 use crate::run::{ServeError, credential, endpoint};
 
 /// Runs the monitor beside the server's requests, in a process with a provider.
@@ -20,6 +20,7 @@ pub fn run<R: Rules, D: Renderer + 'static>(
     config: &Config,
     db: &Db<Real<R, D>>,
     settings: Settings,
+    alerts: &Arc<Alerts>,
     shutdown: &Shutdown,
 ) -> Result<(), ServeError> {
     let Some(provider) = &config.provider else {
@@ -33,7 +34,7 @@ pub fn run<R: Rules, D: Renderer + 'static>(
         db: db.clone(),
         metadata: Arc::new(metadata),
         timer: Arc::new(SystemTimer),
-        alerts: Arc::new(LoggedAlerts),
+        alerts: Arc::clone(alerts),
         settings,
     });
     let (watchdog, stop) = (Arc::clone(&monitor), shutdown.clone());

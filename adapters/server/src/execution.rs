@@ -17,7 +17,7 @@ use bronzeward_words::rules::Rules;
 
 use crate::config::provider::Identity;
 use crate::config::{Config, Provider};
-use crate::parts::{Bells, LoggedAlerts, Real, SystemTasks, SystemTimer};
+use crate::parts::{Alerts, Bells, Real, SystemTasks, SystemTimer};
 use crate::run::{ServeError, credential, endpoint, part};
 
 /// How long a node may take to accept a connection, and to answer a call.
@@ -60,6 +60,7 @@ pub fn recoverer<R: Rules, D: Renderer + 'static>(
     config: &Config,
     db: &Db<Real<R, D>>,
     renderer: Option<&Arc<D>>,
+    alerts: &Arc<Alerts>,
 ) -> Result<Recoverer<Real<R, D>>, ServeError> {
     let eyes = match (&config.provider, &config.execution) {
         (Some(provider), Some(_)) => {
@@ -72,7 +73,7 @@ pub fn recoverer<R: Rules, D: Renderer + 'static>(
                 observer: observing(Arc::clone(&executor), db).comparing(renderer.cloned()),
                 executor,
                 metadata: Arc::new(metadata),
-                alerts: Arc::new(LoggedAlerts),
+                alerts: Arc::clone(alerts),
             })
         }
         _ => None,
@@ -87,6 +88,7 @@ pub fn controller<R: Rules, D: Renderer + 'static>(
     db: &Db<Real<R, D>>,
     renderer: Option<&Arc<D>>,
     notifier: &Arc<Bells>,
+    alerts: &Arc<Alerts>,
 ) -> Result<Option<Controller<Real<R, D>>>, ServeError> {
     let (Some(provider), Some(execution)) = (&config.provider, &config.execution) else {
         return Ok(None);
@@ -107,7 +109,7 @@ pub fn controller<R: Rules, D: Renderer + 'static>(
         timer: Arc::new(SystemTimer),
         tasks: Arc::new(SystemTasks),
         notifier: Arc::clone(notifier),
-        alerts: Arc::new(LoggedAlerts),
+        alerts: Arc::clone(alerts),
     };
     // A pass extends what this process only keeps, and looks where a reading is due.
     let lease = execution.lease.0;

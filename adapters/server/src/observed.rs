@@ -15,7 +15,7 @@ use clap::Subcommand;
 
 use crate::commands::ConfigFile;
 use crate::config::Config;
-use crate::parts::{Bells, LoggedAlerts, Real};
+use crate::parts::{Alerts, Bells, Real};
 use crate::run::{ServeError, part};
 use crate::tokens::database;
 
@@ -33,6 +33,7 @@ pub(crate) fn observed<R: Rules, D: Renderer + 'static>(
     db: &Db<Real<R, D>>,
     secrets: Option<&Arc<Ingestion>>,
     notifier: &Arc<Bells>,
+    alerts: &Arc<Alerts>,
 ) -> Observed<Real<R, D>> {
     let normaliser = evaluator(config).map(NormaliserSettings::new);
     Observed {
@@ -40,7 +41,7 @@ pub(crate) fn observed<R: Rules, D: Renderer + 'static>(
         secrets: secrets.cloned(),
         normaliser: normaliser.map(|settings| Arc::new(MachineryNormaliser::new(settings))),
         notifier: Arc::clone(notifier),
-        alerts: Arc::new(LoggedAlerts),
+        alerts: Arc::clone(alerts),
         settings: config.observed.settings(),
         memory: Arc::default(),
     }

@@ -29,7 +29,7 @@ impl<R: Rules, D: Renderer + 'static> World for Real<R, D> {
     type Timer = SystemTimer;
     type Tasks = SystemTasks;
     type Notifier = Bells;
-    type Alerts = LoggedAlerts;
+    type Alerts = Alerts;
     type Humans = Humans<R>;
     type Ingestion = bronzeward_openbao::Ingestion;
     type Compiler = bronzeward_openbao::Compiler;
@@ -122,6 +122,9 @@ impl Notifier for Bells {
         self.bell(what).wait(at_most).await;
     }
 }
+
+/// Where the workflows of a process raise alerts.
+pub type Alerts = LoggedAlerts;
 
 /// Alerts as structured log lines.
 #[derive(Clone, Copy, Debug)]

@@ -31,7 +31,7 @@ pub use crate::database::sessions;
 use crate::identity::{access, identity_provider};
 use crate::metrics::Metrics;
 use crate::monitoring::Monitoring;
-use crate::parts::{Bells, Humans, Real, SystemEntropy};
+use crate::parts::{Bells, Humans, LoggedAlerts, Real, SystemEntropy};
 pub use crate::provider::{credential, endpoint};
 use crate::reload::Reload;
 
@@ -171,7 +171,7 @@ async fn start<R: Rules, D: Renderer + 'static>(
         let every = named.sweep.0;
         tokio::spawn(async move { ingester.sweeps(every).await });
     }
-    let notifier = Arc::new(Bells::default());
+    let (notifier, alerts) = (Arc::new(Bells::default()), Arc::new(LoggedAlerts));
     let worker = crate::publication::worker(config, &db, renderer.as_ref(), &notifier)?;
     // A recovery start runs no job worker; its controller only observes.
     let worker = worker
@@ -181,7 +181,8 @@ async fn start<R: Rules, D: Renderer + 'static>(
         let stop = shutdown.clone();
         tokio::spawn(async move { worker.run(stop.wait()).await });
     }
-    let controller = crate::execution::controller(config, &db, renderer.as_ref(), &notifier)?;
+    let controller =
+        crate::execution::controller(config, &db, renderer.as_ref(), &notifier, &alerts)?;
     let executes = controller.is_some();
     if let Some(controller) = controller {
         let stop = shutdown.clone();
@@ -189,17 +190,17 @@ async fn start<R: Rules, D: Renderer + 'static>(
         tokio::spawn(async move { controller.run(stop.wait()).await });
     }
     if let Some(settings) = watching {
-        crate::dependency::run(config, &db, settings, shutdown)?;
+        crate::dependency::run(config, &db, settings, &alerts, shutdown)?;
     }
-    let observed = crate::observed::observed(config, &db, ingestion.as_ref(), &notifier);
+    let observed = crate::observed::observed(config, &db, ingestion.as_ref(), &notifier, &alerts);
     let (observed, stop) = (Arc::new(observed), shutdown.clone());
     let observer = Arc::clone(&observed);
     tokio::spawn(async move { observer.run(stop.wait()).await });
     let apps = match &config.apps {
-        Some(apps) => Some(crate::apps::run(apps, &db, &notifier, shutdown).await?),
+        Some(apps) => Some(crate::apps::run(apps, &db, &notifier, &alerts, shutdown).await?),
         None => None,
     };
-    let recoverer = crate::execution::recoverer(config, &db, renderer.as_ref())?;
+    let recoverer = crate::execution::recoverer(config, &db, renderer.as_ref(), &alerts)?;
     let started = db.clone();
     let unready = crate::readiness::unready(pool, shutdown.clone(), move || started.start_mode());
     let humans = Arc::new(Humans(identity_provider(config, rules)?));

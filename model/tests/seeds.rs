@@ -69,20 +69,7 @@ fn the_figures_of_a_clean_sweep_about_observed_state_are_recorded() {
 // covers-part: OBS-SIM-1 (those of them about observed state are clean, and have runs)
 #[test]
 fn the_gates_seeds_are_clean_and_not_quiet() {
-    let report = sweep(&GENESIS, 0..SEEDS, &Setting::default(), &|_| {});
-    assert!(
-        report.failed.is_empty(),
-        "replay with ./dev sim --seed: {:?}",
-        report.failed
-    );
-    assert_eq!(report.seeds, SEEDS);
-    let happened = |what: &str| {
-        let counts = report.seen.counts();
-        counts
-            .iter()
-            .any(|(words, times)| *words == what && *times > 0)
-    };
-    for what in [
+    let mut unseen = vec![
         "a commitment",
         "an attempt",
         "completed",
@@ -115,9 +102,24 @@ fn the_gates_seeds_are_clean_and_not_quiet() {
         "a run on a machine",
         "a run given back",
         "a decision closed after its run",
-    ] {
-        assert!(happened(what), "never seen: {what}");
+    ];
+    // Any change of what people do deals the seeds anew, and some of these come once in a hundred.
+    for from in (0..10).map(|round| round * SEEDS) {
+        let report = sweep(&GENESIS, from..from + SEEDS, &Setting::default(), &|_| {});
+        assert!(
+            report.failed.is_empty(),
+            "replay with ./dev sim --seed: {:?}",
+            report.failed
+        );
+        assert_eq!(report.seeds, SEEDS);
+        let counts = report.seen.counts();
+        let happened = counts.iter().filter(|(_, times)| *times > 0);
+        unseen.retain(|what| happened.clone().all(|(words, _)| words != what));
+        if unseen.is_empty() {
+            return;
+        }
     }
+    panic!("never seen: {unseen:?}");
 }
 
 /// Rules of every kind of carrier, each dropped alone, with the invariant that notices it.
@@ -229,8 +231,8 @@ fn a_planted_defect_is_noticed_by_an_invariant() {
     assert!(!noticed(of, PLANTED).is_empty());
 }
 
-/// Seeds of one hazard over which its rules are dropped.
-const HAZARDOUS: u64 = 64;
+/// The most seeds of one hazard over which a rule is dropped; the first that notices it is the last.
+const HAZARDOUS: u64 = 1024;
 
 /// Rules whose exercise needs a schedule of its own, by the family of judges that notices.
 const IN_A_HAZARD: [(Hazard, Rule, &str); 15] = [

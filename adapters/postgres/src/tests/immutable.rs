@@ -7,7 +7,7 @@ use super::support::{self, id};
 use tokio_postgres::Client;
 
 /// Rows of these are inserted and never changed.
-const IMMUTABLE: [&str; 53] = [
+const IMMUTABLE: &[&str] = &[
     "accounting",
     "act",
     "adoption_record",
@@ -64,7 +64,7 @@ const IMMUTABLE: [&str; 53] = [
 ];
 
 /// These change in place and are never deleted from.
-const MUTABLE: [&str; 30] = [
+const MUTABLE: &[&str] = &[
     "app",
     "app_alert",
     "app_instruction",
@@ -107,7 +107,7 @@ async fn every_table_is_known_as_immutable_or_mutable() {
     let tables: BTreeSet<String> = rows.iter().map(|row| row.get(0)).collect();
     let known = IMMUTABLE
         .iter()
-        .chain(&MUTABLE)
+        .chain(MUTABLE)
         .map(|table| (*table).to_owned());
     assert_eq!(tables, known.collect());
 }
@@ -128,7 +128,7 @@ async fn first_column(client: &Client, table: &str) -> String {
 async fn an_immutable_table_refuses_update_delete_and_truncate() {
     let database = support::migrated().await;
     let client = support::session(&database).await;
-    for table in IMMUTABLE {
+    for &table in IMMUTABLE {
         let column = first_column(&client, table).await;
         let update = format!("UPDATE {table} SET {column} = {column}");
         let delete = format!("DELETE FROM {table}");
@@ -159,7 +159,7 @@ async fn an_immutable_table_refuses_update_delete_and_truncate() {
 async fn a_mutable_table_refuses_delete_and_truncate() {
     let database = support::migrated().await;
     let client = support::session(&database).await;
-    for table in MUTABLE {
+    for &table in MUTABLE {
         let refused = support::refused(&client, &format!("DELETE FROM {table}")).await;
         assert_eq!(refused, ("BW001".into(), format!("{table}_kept")));
         let truncate = format!("TRUNCATE {table} CASCADE");

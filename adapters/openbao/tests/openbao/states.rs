@@ -237,7 +237,11 @@ async fn a_write_to_a_node_that_is_not_active_yet_is_unknown_and_nothing_else_is
     let root = bao.root();
     let key = fs::read_to_string(bao.dir().join("unseal-key")).unwrap();
     let mut refused = 0;
-    for _ in 0..6 {
+    // That time is short, and on a busy machine it can be over before the write is sent.
+    for round in 0..200 {
+        if round >= 6 && refused > 0 {
+            break;
+        }
         bao.seal().await.unwrap();
         let body = json!({ "key": key.trim() });
         root.expect("PUT", "sys/unseal", Some(body), 200)

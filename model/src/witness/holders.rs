@@ -9,13 +9,14 @@ use bronzeward_words::PlanKind;
 use bronzeward_words::id::kind;
 
 use super::ends::{answer, sent_of};
+use super::locks::committing;
 use super::stage::{ADMIN, APPROVER, PUBLISHER, Stage, Step};
 use super::steps::Subject;
 use super::{Witness, rows};
 use crate::people::acts::made;
 use crate::pg::Eye;
 use crate::seed::End;
-use crate::server::{LEASE, Server};
+use crate::server::LEASE;
 
 /// Two machines of one cluster are committed.
 fn two_machines(stage: &mut Stage) -> Step {
@@ -49,9 +50,10 @@ fn during_a_refusal(stage: &mut Stage) -> Step {
         return Err(End::Error("two approved plans of a release".to_owned()));
     };
     let sent = sent_of(stage, desk, server, first.clone())?;
-    meanwhile(stage, &next, second, |stage| {
-        answer(stage, &sent, ResponseClass::RefusedValidation).map(drop)
-    })
+    let begun = committing(stage, &next, second)?;
+    answer(stage, &sent, ResponseClass::RefusedValidation)?;
+    stage.let_go(&next);
+    stage.finish(&begun).map(drop)
 }
 
 /// Two plans of one machine are committed.
@@ -105,35 +107,10 @@ fn plan_again(stage: &mut Stage) -> Step {
 fn withdrawn(stage: &mut Stage, withdraw: fn(&mut Stage, &Subject) -> Step) -> Step {
     let server = stage.server()?;
     let subject = stage.subject()?;
-    meanwhile(stage, &server, &subject, |stage| withdraw(stage, &subject))
-}
-
-/// A commitment has looked at everything; something else happens; then it commits.
-fn meanwhile(
-    stage: &mut Stage,
-    server: &Arc<Server>,
-    subject: &Subject,
-    happens: impl FnOnce(&mut Stage) -> Step,
-) -> Step {
-    let evidence = stage.gather(server, subject, None)?;
-    let (of, plan) = (Arc::clone(server), subject.plan);
-    let committing = stage.begin(server.id, async move {
-        let lease = crate::server::LEASE;
-        bronzeward_engine::operation::commitment::commit(
-            &of.db,
-            plan,
-            &evidence,
-            of.db.mint(),
-            lease,
-        )
-        .await
-        .is_ok()
-    });
-    stage.until_said(server, "read observations")?;
-    stage.hold(server);
-    happens(stage)?;
-    stage.let_go(server);
-    stage.finish(&committing).map(drop)
+    let begun = committing(stage, &server, &subject)?;
+    withdraw(stage, &subject)?;
+    stage.let_go(&server);
+    stage.finish(&begun).map(drop)
 }
 
 /// As long as it takes to end, or to wait.

@@ -31,7 +31,7 @@ use crate::server::{LEASE, Server};
 const SEEN: Eye = Eye::COMMITTED;
 
 /// A commitment of the subject's plan that has looked at everything and stands still.
-fn committing(
+pub(super) fn committing(
     stage: &mut Stage,
     server: &Arc<Server>,
     subject: &super::steps::Subject,

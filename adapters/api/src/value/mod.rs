@@ -36,6 +36,25 @@ pub(crate) const RULES: &[&str] = &[
     "uuid-form",
 ];
 
+const fn listed(rule: &str) -> bool {
+    let mut rest = RULES;
+    while let [first, others @ ..] = rest {
+        if same(first.as_bytes(), rule.as_bytes()) {
+            return true;
+        }
+        rest = others;
+    }
+    false
+}
+
+/// `==`, which a constant may not call.
+const fn same(one: &[u8], other: &[u8]) -> bool {
+    match (one, other) {
+        ([a, one @ ..], [b, other @ ..]) => *a == *b && same(one, other),
+        _ => one.is_empty() && other.is_empty(),
+    }
+}
+
 /// One form of text: its rule, its schema, and the canonical text of an input.
 pub trait TextForm: 'static {
     const RULE: &'static str;
@@ -97,6 +116,7 @@ impl<F> Serialize for Text<F> {
 
 impl<'de, F: TextForm> Deserialize<'de> for Text<F> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        const { assert!(listed(F::RULE), "a form's rule is missing from RULES") };
         let text = String::deserialize(deserializer)?;
         Self::new(&text).ok_or_else(|| D::Error::custom(F::RULE))
     }

@@ -2,22 +2,17 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bronzeward_engine::ports::renderer::{RefusedClass, RenderError, Renderer, Unavailable};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::task::JoinSet;
 
-use super::{beside_others, fault, faulty, refusal, started, text, unavailable};
-use crate::Settings;
+use super::{beside_others, fault, faulty, hasty, refusal, started, text, unavailable};
+use crate::MachineryRenderer;
 
 const GOOD: &str = "machine:\n  type: worker\n";
 
-/// Long enough for a loaded machine to answer what is no hang.
-const PATIENCE: Duration = Duration::from_secs(10);
-
-async fn costs_one_worker_each(settings: Settings, faults: &[(&str, Unavailable)]) {
-    let renderer = started(settings).await;
+async fn costs_one_worker_each(renderer: MachineryRenderer, faults: &[(&str, Unavailable)]) {
     let mut ended = 0;
     for (name, why) in faults {
         for _ in 0..2 {
@@ -45,17 +40,13 @@ async fn each_fault_has_its_class_costs_one_worker_and_is_the_same_again() {
         ("hang", Unavailable::Deadline),
         ("spin", Unavailable::Deadline),
     ];
-    costs_one_worker_each(faulty(1), &hangs).await;
+    costs_one_worker_each(hasty(1, 1500).await, &hangs).await;
     let ends = [
         ("eat", Unavailable::Memory),
         ("exit", Unavailable::Crashed),
         ("overflow", Unavailable::Crashed),
     ];
-    let patient = Settings {
-        deadline: PATIENCE,
-        ..faulty(1)
-    };
-    costs_one_worker_each(patient, &ends).await;
+    costs_one_worker_each(started(faulty(1)).await, &ends).await;
 }
 
 #[tokio::test]
@@ -77,11 +68,7 @@ async fn a_panic_is_a_refusal_and_costs_no_worker() {
 #[tokio::test]
 async fn a_hanging_request_holds_up_nobody_else() {
     let _beside = beside_others().await;
-    let settings = Settings {
-        deadline: PATIENCE,
-        ..faulty(2)
-    };
-    let renderer = Arc::new(started(settings).await);
+    let renderer = Arc::new(started(faulty(2)).await);
     let hanging = Arc::clone(&renderer);
     let hang = tokio::spawn(async move { hanging.compose(&fault("hang"), &[]).await });
     for _ in 0..50 {
@@ -98,13 +85,7 @@ async fn a_hanging_request_holds_up_nobody_else() {
 #[tokio::test]
 async fn a_request_waits_for_a_worker_no_longer_than_its_deadline() {
     let _beside = beside_others().await;
-    let renderer = Arc::new(
-        started(Settings {
-            deadline: Duration::from_millis(400),
-            ..faulty(1)
-        })
-        .await,
-    );
+    let renderer = Arc::new(hasty(1, 400).await);
     let mut asked = JoinSet::new();
     for _ in 0..3 {
         let renderer = Arc::clone(&renderer);
@@ -218,11 +199,7 @@ async fn a_thousand_requests() {
     // The runtime's own descriptors are there before anything is counted.
     started(faulty(1)).await.stop().await;
     let before = held();
-    let settings = Settings {
-        deadline: PATIENCE,
-        ..faulty(3)
-    };
-    let renderer = Arc::new(started(settings).await);
+    let renderer = Arc::new(started(faulty(3)).await);
     let mut callers = JoinSet::new();
     for caller in 0..3usize {
         let renderer = Arc::clone(&renderer);

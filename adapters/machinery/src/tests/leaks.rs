@@ -10,7 +10,7 @@ use std::time::SystemTime;
 use bronzeward_engine::ports::renderer::{RefusedClass, Renderer};
 use bronzeward_words::Platform;
 
-use super::{alone, fault, faulty, generated, refusal, renderer, started, testworker, text};
+use super::{alone, fault, faulty, generated, hasty, refusal, renderer, started, testworker, text};
 use crate::MachineryRenderer;
 
 /// Files that changed since `since` in the places where temporary files and cores go,
@@ -135,7 +135,7 @@ async fn no_value_is_left_anywhere_after_success_refusal_panic_and_kill() {
 
     // Every way to end, with the value in the text of the panic.
     let value = format!("{value}.{}", std::process::id());
-    let ending = started(faulty(2)).await;
+    let ending = hasty(2, 1500).await;
     all_ends(&ending, &value).await;
     let seen = surfaces(since, &ending.idle_workers());
     assert_eq!(holding(&seen, &value), Vec::<PathBuf>::new());

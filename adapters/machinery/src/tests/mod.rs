@@ -12,13 +12,13 @@ mod trees;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::OnceLock;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bronzeward_engine::ports::renderer::{RefusedClass, RenderError, Unavailable};
 use bronzeward_machineconfig::secret::Plaintext;
 use tokio::sync::{RwLock, RwLockReadGuard, RwLockWriteGuard};
 
-use crate::{MachineryRenderer, Settings};
+use crate::{MachineryRenderer, Settings, StartError};
 
 /// Others may run beside a test that holds this for reading.
 static ALONE: RwLock<()> = RwLock::const_new(());
@@ -94,13 +94,32 @@ async fn started(settings: Settings) -> MachineryRenderer {
         .expect("the renderer starts")
 }
 
-/// A pool of faulty workers with limits that a test can wait for.
+/// Long enough for a loaded machine to answer what is no hang.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+/// A pool of faulty workers.
 fn faulty(count: usize) -> Settings {
     Settings {
         count,
-        deadline: Duration::from_millis(1500),
+        deadline: PATIENCE,
         memory: 192 << 20,
         ..Settings::new(testworker())
+    }
+}
+
+/// The same with a deadline that a test can wait for. A worker has no longer to say who it is, which
+/// a loaded machine can miss.
+async fn hasty(count: usize, millis: u64) -> MachineryRenderer {
+    let settings = Settings {
+        deadline: Duration::from_millis(millis),
+        ..faulty(count)
+    };
+    let began = Instant::now();
+    loop {
+        match MachineryRenderer::start(settings.clone()).await {
+            Err(StartError::NotAWorker) if began.elapsed() < 3 * PATIENCE => {}
+            outcome => return outcome.expect("the renderer starts"),
+        }
     }
 }
 

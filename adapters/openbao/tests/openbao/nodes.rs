@@ -27,10 +27,10 @@ async fn created(ingestion: &Ingestion) -> Creation {
 
 #[tokio::test]
 async fn a_node_that_cannot_be_reached_was_sent_nothing_so_the_next_one_gets_any_call() {
-    // Bound and closed: nobody listens there.
-    let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    // Nobody listens there, and nobody else is given the port.
+    let closed = tokio::net::TcpSocket::new_v4().unwrap();
+    closed.bind("127.0.0.1:0".parse().unwrap()).unwrap();
     let address = format!("http://{}", closed.local_addr().unwrap());
-    drop(closed);
     let outcome = created(&ingestion(&address)).await;
     assert!(matches!(outcome, Creation::Created { .. }), "{outcome:?}");
 }

@@ -68,6 +68,8 @@ impl Responder {
 
     pub async fn with_body(status: &str, headers: &str, body: &str) -> Responder {
         let length = body.len();
+        // Or the client may send its next request before it sees that the connection has ended.
+        let headers = format!("{headers}Connection: close\r\n");
         let head = format!("HTTP/1.1 {status}\r\n{headers}Content-Length: {length}\r\n\r\n");
         Responder::saying(Some([head.as_bytes(), body.as_bytes()].concat())).await
     }

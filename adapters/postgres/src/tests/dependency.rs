@@ -149,8 +149,19 @@ async fn what_a_session_holds_goes_with_it_and_nothing_begins_on_one_that_has_en
         idle: Duration::from_millis(100),
         ..PATIENCE
     };
-    let paused = store.session(hasty).await.expect("a session");
-    assert_eq!(paused.try_hold(dependency(0)).await, Ok(true));
+    // On a busy machine it can stand still for that long before it holds anything.
+    let deadline = std::time::Instant::now() + Duration::from_secs(30);
+    let paused = loop {
+        assert!(std::time::Instant::now() < deadline, "none was in time");
+        let Ok(session) = store.session(hasty).await else {
+            continue;
+        };
+        let held = session.try_hold(dependency(0)).await;
+        if held != Err(StoreError::Unavailable) {
+            assert_eq!(held, Ok(true));
+            break session;
+        }
+    };
     until_held(&watcher, 0).await;
     assert_eq!(first.try_hold(dependency(0)).await, Ok(true));
     assert!(matches!(paused.begin().await, Err(StoreError::Unavailable)));

@@ -8,6 +8,7 @@ use bronzeward_engine::ports::node::{
 };
 use bronzeward_harness::node::{Action, At, Fault, MachineType, Network, Options, TalosNode};
 use bronzeward_harness::run_dir::RunDir;
+use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, waitid};
 use serde_json::json;
 
 use super::{
@@ -262,6 +263,9 @@ async fn a_certificate_that_the_node_refuses_is_access_unavailable() {
     let cause = seen.identity.unwrap_err();
     assert_eq!(cause.class, UnreadClass::Unreachable);
     assert_eq!(cause.of_identity(), ReadFailure::AccessUnavailable);
+    // The node counts a refusal after it has sent it.
+    let control = machine.node.control();
+    control.wait_for("handshakes-failed", 1).await.unwrap();
     assert_eq!(machine.count("calls").await, 0);
     assert_eq!(machine.count("handshakes-failed").await, 1);
 }
@@ -284,9 +288,12 @@ async fn a_silent_call_ends_at_its_deadline_and_no_further_call_is_made() {
     let machine = Machine::worker();
     let control = machine.node.control();
     let drop = fault_on_get(None, At::Before, Action::Drop);
-    control.fault(&drop).await.unwrap();
-    let seen = machine.observe_as("admin", IMPATIENT).await;
+    let silent = control.fault(&drop).await.unwrap();
+    let mut limits = IMPATIENT;
+    limits.connect = PATIENT.connect;
+    let seen = machine.observe_as("admin", limits).await;
     all_unread(&seen, unread(UnreadClass::Unreachable, "no-answer"));
+    control.wait_for(&silent.met(), 1).await.unwrap();
     assert_eq!(machine.count("calls").await, 1);
 }
 
@@ -375,14 +382,17 @@ async fn a_machine_file_is_in_the_configuration() {
 #[tokio::test]
 async fn a_suspended_node_is_silent_and_then_answers_again() {
     let machine = Machine::worker();
-    let pause = rustix::process::Signal::STOP;
-    machine.node.signal(pause).unwrap();
+    machine.node.signal(Signal::STOP).unwrap();
+    // Its other threads go on until one of them has taken the signal.
+    let pid = Pid::from_raw(machine.node.pid().try_into().unwrap()).unwrap();
+    let stopped = WaitIdOptions::STOPPED | WaitIdOptions::NOWAIT;
+    waitid(WaitId::Pid(pid), stopped).unwrap();
     let limits = bronzeward_engine::ports::node::ReadLimits {
         connect: Duration::from_millis(500),
         call: Duration::from_millis(500),
     };
     let seen = machine.observe_as("admin", limits).await;
     assert_eq!(seen.identity.unwrap_err().class, UnreadClass::Unreachable);
-    machine.node.signal(rustix::process::Signal::CONT).unwrap();
+    machine.node.signal(Signal::CONT).unwrap();
     assert!(machine.observe().await.identity.is_ok());
 }

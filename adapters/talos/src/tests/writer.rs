@@ -248,9 +248,11 @@ async fn a_reset_is_transport_whether_or_not_the_request_took_effect() {
 async fn a_lost_answer_is_transport_and_the_configuration_is_in_force() {
     let machine = Machine::worker();
     let wanted = commented(&machine.text().await, "lost");
-    strike(&machine, At::After, Action::Drop).await;
+    let lost = strike(&machine, At::After, Action::Drop).await;
     let answer = machine.apply_as("admin", &wanted, SHORT).await;
     is(answer, ResponseClass::Transport, "no-answer");
+    let control = machine.node.control();
+    control.wait_for(&lost.met(), 1).await.unwrap();
     assert_eq!(machine.text().await, wanted);
 }
 

@@ -174,9 +174,19 @@ impl Bench {
         until("the program answers", own).await;
     }
 
+    /// As an agent does, it launches again where another has taken the port before the program.
     pub async fn serve(&self, faults: &str) {
-        self.launch(&self.notes(faults)).await.unwrap();
-        self.answers().await;
+        let (settings, mut launches) = (self.notes(faults), 1);
+        self.launch(&settings).await.unwrap();
+        let own = async || {
+            if !self.programs.runs(self.place).await {
+                launches += 1;
+                assert!(launches <= 2, "the program ends before it answers");
+                self.launch(&settings).await.unwrap();
+            }
+            self.programs.ask(self.place, "/ready").await == Answer::Own
+        };
+        until("the program answers", own).await;
     }
 
     /// The one that the last launch was given.

@@ -39,8 +39,14 @@ async fn run() {
         tied,
     };
     programs.launch(place, launch).await.unwrap();
+    let mut launches = 1;
     while programs.ask(place, &settings.ready_path).await != Answer::Own {
-        assert!(programs.runs(place).await);
+        // Another may have taken the port before the program.
+        if !programs.runs(place).await {
+            launches += 1;
+            assert!(launches <= 2, "the program ends before it answers");
+            programs.launch(place, launch).await.unwrap();
+        }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     for line in lines {

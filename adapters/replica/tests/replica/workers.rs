@@ -77,6 +77,9 @@ async fn a_merge_that_lasts_and_another_apps_frozen_worker_hold_no_capture_up() 
     let (mut app, _other) = (stay.app().await, other.app().await);
     other.capture().await;
     other.signal_worker(Signal::STOP);
+    // Its other threads run on until one has taken the signal.
+    let status = format!("/proc/{}/status", other.worker().unwrap().as_raw_nonzero());
+    until(|| fs::read_to_string(&status).unwrap().contains("State:\tT")).await;
     let slow = [Packed {
         file: endless(&stay),
         ..stay.capture().await.remove(0)

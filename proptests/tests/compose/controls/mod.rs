@@ -73,13 +73,17 @@ impl Ready {
     }
 }
 
+/// By a stand-in's whole number: the base64 of a new base's keys has `zq0` now and then.
+fn has_stand_in(text: &Plaintext) -> bool {
+    let mut fives = text.expose().as_bytes().windows(5);
+    fives.any(|five| matches!(five, [b'z', b'q', b'0', b'0'..=b'9', b'0'..=b'9']))
+}
+
 fn traced(request: &Request) -> bool {
     match request {
         Request::Compose {
             base, fragments, ..
-        } => std::iter::once(base)
-            .chain(fragments)
-            .any(|text| text.expose().contains("zq0")),
+        } => std::iter::once(base).chain(fragments).any(has_stand_in),
         _ => false,
     }
 }
@@ -122,7 +126,7 @@ pub async fn messages(bench: &Bench, case: &Case, base: &Base, ready: &Ready, fi
             seen.0 = true;
         }
         (Request::Validate { configuration, .. }, Answer::Verdict(verdict))
-            if !configuration.expose().contains("zq0") && !verdict.errors.is_empty() =>
+            if !has_stand_in(configuration) && !verdict.errors.is_empty() =>
         {
             verdict.errors[0] = other(&verdict.errors[0]);
             seen.1 = true;
